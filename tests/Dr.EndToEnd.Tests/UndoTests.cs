@@ -20,7 +20,8 @@ public sealed class UndoTests : IAsyncLifetime
         {apiVersion: v1, kind: List, items: [
           {apiVersion: v1, kind: Namespace, metadata: {name: shop} },
           {apiVersion: v1, kind: Secret, type: helm.sh/release.v1, stringData: {release: deployed},
-           metadata: {name: sh.helm.release.v1.web.v1, namespace: shop, labels: {owner: helm, name: web, status: deployed} } },
+           metadata: {name: sh.helm.release.v1.web.v1, namespace: shop, labels: {owner: helm, name: web, status: deployed, version: "1"} } },
+          {apiVersion: v1, kind: ConfigMap, metadata: {name: web, namespace: default, {{OfRelease}} } },
           {apiVersion: v1, kind: ServiceAccount, metadata: {name: robot, namespace: shop, {{OfRelease}} } },
           {apiVersion: v1, kind: Secret, type: kubernetes.io/service-account-token,
            metadata: {name: login, namespace: shop, annotations: {kubernetes.io/service-account.name: robot} } },
@@ -99,6 +100,7 @@ public sealed class UndoTests : IAsyncLifetime
         await KubectlAsync(
             $"delete deployment/web serviceaccount/robot clusterrolebinding/web clusterrole/web {Record}"
         );
+        await KubectlAsync("delete configmap/web -n default");
         await KubectlAsync("wait secret/login --for=delete");
         using (var killed = RunningProgram.Start(Stage.Restore(Undo.Split(' '))))
         {
@@ -113,12 +115,24 @@ public sealed class UndoTests : IAsyncLifetime
 
         Assert.Equal("deployed", await KubectlAsync($"get {Record} -o jsonpath={{.metadata.labels.status}}"));
         Assert.Equal(managers, await ManagersAsync());
+        await KubectlAsync("get configmap/web -n default");
         Assert.Contains("objects.token-reissued", Codes(report));
         await AssertRobotMayListNodesAsync();
         var token = await KubectlAsync("get secret/login -o jsonpath={.data.token}");
         await KubectlAsync("delete secret/login");
         (await RunAsync("restore secret/login -n shop --yes")).AssertExitCode(0);
         Assert.Equal(token, await KubectlAsync("get secret/login -o jsonpath={.data.token}"));
+        await KubectlAsync("delete serviceaccount/robot");
+        await KubectlAsync("wait secret/login --for=delete");
+        (await RunAsync("restore sa/robot -n shop --yes")).AssertExitCode(0);
+        await AssertRobotMayListNodesAsync();
+
+        await KubectlAsync("create secret generic sh.helm.release.v1.web.v2");
+        await KubectlAsync("label secret sh.helm.release.v1.web.v2 owner=helm name=web status=deployed version=2");
+        Assert.Contains(
+            "objects.newer-release",
+            Codes((await RunAsync($"restore {Record} -n shop --from latest --yes --json")).AssertExitCode(3))
+        );
     }
 
     [Fact]
@@ -144,6 +158,57 @@ public sealed class UndoTests : IAsyncLifetime
             Codes((await RunAsync("restore deploy/web -n shop --yes --json")).AssertExitCode(3))
         );
         Assert.Empty(await KubectlAsync("get deployments -o name"));
+    }
+
+    [Fact]
+    public async Task Points_alone_name_an_earlier_deletion_and_have_what_was_left_during_a_slow_one()
+    {
+        (await Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
+        await KubectlAsync("delete deployment/web");
+        (await Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
+
+        Assert.Equal(
+            ["Deployment/shop/web notRestored"],
+            Missed((await RunAsync("restore namespace/shop --yes --json")).AssertExitCode(3))
+        );
+
+        await _server.ApplyAsync(
+            "{apiVersion: v1, kind: ConfigMap, metadata: {name: slow, namespace: shop, finalizers: [example.com/slow]}}",
+            Cancellation
+        );
+        await KubectlAsync("delete namespace/shop --wait=false");
+        await KubectlAsync("wait configmap/slow --for=jsonpath={.metadata.deletionTimestamp}");
+        (await Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
+        await KubectlAsync("""patch configmap/slow --type=merge --patch={"metadata":{"finalizers":null}}""");
+        await KubectlAsync("wait namespace/shop --for=delete --timeout=2m");
+        (await RunAsync(Undo)).AssertExitCode(3);
+        await KubectlAsync("get configmap/slow serviceaccount/robot");
+    }
+
+    [Fact]
+    public async Task A_job_keeps_its_completed_work_also_if_an_earlier_run_has_left_it_held()
+    {
+        const string Job = """
+            {apiVersion: batch/v1, kind: Job, metadata: {name: half, namespace: shop}, spec: {parallelism: 2, completions: 3, completionMode: Indexed,
+              template: {spec: {restartPolicy: Never, containers: [{name: main, image: none}]}}}}
+            """;
+        const string Progress =
+            "get job/half -o jsonpath={.status.completedIndexes},{.spec.suspend},{.spec.parallelism}";
+        await _server.ApplyAsync(Job, Cancellation);
+        await KubectlAsync(
+            """patch job/half --subresource=status --type=merge --patch={"status":{"succeeded":2,"completedIndexes":"0,1"}}"""
+        );
+        (await Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
+        await KubectlAsync("delete job/half");
+
+        (await RunAsync("restore job/half -n shop --yes")).AssertExitCode(0);
+        Assert.Equal("0,1,false,2", await KubectlAsync(Progress));
+
+        await KubectlAsync(
+            """patch job/half --field-manager=dr-restore --patch={"spec":{"suspend":true,"parallelism":0}}"""
+        );
+        (await RunAsync("restore job/half -n shop --yes")).AssertExitCode(0);
+        Assert.Equal("0,1,false,2", await KubectlAsync(Progress));
     }
 
     [Fact]

@@ -58,6 +58,7 @@ internal sealed record StoredValue(UInt128 Fingerprint)
         "helm.sh/hook",
         "helm.sh/hook-delete-policy",
         "kubernetes.io/config.mirror",
+        "kubernetes.io/service-account.uid",
         "meta.helm.sh/release-name",
         "meta.helm.sh/release-namespace",
     ];
@@ -70,7 +71,10 @@ internal sealed record StoredValue(UInt128 Fingerprint)
     /// <summary>An object with only its names, labels, owners, and the annotations that say who keeps it.</summary>
     public JsonObject? Outline { get; init; }
 
-    /// <summary>A finished Job that the cluster deletes after a while.</summary>
+    /// <summary>A Job that has a condition, so it has finished or is suspended.</summary>
+    public bool HasEnded { get; init; }
+
+    /// <summary>A Job that the cluster deletes a while after it has finished.</summary>
     public bool Expires { get; init; }
 
     public bool IsTerminating { get; init; }
@@ -113,10 +117,7 @@ internal sealed record StoredValue(UInt128 Fingerprint)
             return null;
         }
 
-        var expires =
-            kind == "Job"
-            && content.At("spec", "ttlSecondsAfterFinished") is not null
-            && content.ListAt("status", "conditions").Count > 0;
+        var hasEnded = kind == "Job" && content.ListAt("status", "conditions").Count > 0;
         content.Remove("status");
         content.RemoveWithin("metadata", "resourceVersion", "generation", "managedFields");
         return new(PointItem.FingerprintOf(JsonSerializer.SerializeToUtf8Bytes(content, DrJson.Line)))
@@ -124,7 +125,8 @@ internal sealed record StoredValue(UInt128 Fingerprint)
             Object = (version, kind, content.TextAt("metadata", "namespace"), name),
             Uid = content.TextAt("metadata", "uid"),
             Outline = new JsonObject { ["metadata"] = content["metadata"]!.DeepClone() },
-            Expires = expires,
+            HasEnded = hasEnded,
+            Expires = kind == "Job" && content.At("spec", "ttlSecondsAfterFinished") is not null,
             IsTerminating = content.At("metadata", "deletionTimestamp") is not null,
         };
     }
@@ -162,7 +164,8 @@ internal sealed record StoredValue(UInt128 Fingerprint)
                 Uid = Text(Field(metadata, 5)),
                 Outline = OutlineOf(metadata),
                 // In a Job, 8 of the spec is ttlSecondsAfterFinished, and 1 of the status is a condition.
-                Expires = kind == "Job" && Has(Field(Field(envelope, 2), 2), 8) && Has(Field(Field(envelope, 2), 3), 1),
+                HasEnded = kind == "Job" && Has(Field(Field(envelope, 2), 3), 1),
+                Expires = kind == "Job" && Has(Field(Field(envelope, 2), 2), 8),
                 IsTerminating = !Field(metadata, 9).IsEmpty,
             }
             : null;

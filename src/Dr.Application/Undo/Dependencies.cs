@@ -8,7 +8,7 @@ using Dr.Sources.Kubernetes.Secrets;
 
 namespace Dr.Application.Undo;
 
-/// <summary>Adds to a choice the objects that its objects refer to, and the cluster-scoped ones that refer to them.</summary>
+/// <summary>Adds to a choice the objects that its objects refer to, and those outside their namespaces that refer to them.</summary>
 /// <param name="isCurrent">Whether the timeline reaches the present. If not, any object may have been deleted since.</param>
 /// <param name="isCopy">A copy gets no cluster-scoped objects of the original.</param>
 internal sealed class Dependencies(
@@ -81,7 +81,7 @@ internal sealed class Dependencies(
         else if (
             !isContext
             && !isCopy
-            && need.Namespace is null
+            && (need.Namespace is null || (need.Kind == "Role" && chosen.Role != ObjectRole.Selected))
             && Candidate(key, chosen.Order) is var (candidate, hasGone)
         )
         {
@@ -103,10 +103,12 @@ internal sealed class Dependencies(
                     is {
                         IsKubernetes: true,
                         Kind: "ClusterRoleBinding"
+                            or "RoleBinding"
                             or "APIService"
                             or "MutatingWebhookConfiguration"
                             or "ValidatingWebhookConfiguration"
                     }
+            where timeline.Of(key)[0].Space is not { } space || !spaces.Contains(space)
             let candidate = Candidate(key, order)
             where candidate is var (state, _) && decoder.MayContain(state, words)
             select candidate.Value
@@ -117,7 +119,11 @@ internal sealed class Dependencies(
             var needs = decoder.Find(state) is { } content
                 ? RestoreNode.Of(state.Name, content, []).Needs.Where(need => need.Namespace is not null).ToList()
                 : [];
-            var chosen = needs.Select(timeline.KeyOf).OfType<string>().Where(choice.Objects.ContainsKey).ToList();
+            var chosen = needs
+                .Select(timeline.KeyOf)
+                .OfType<string>()
+                .Where(other => choice.Objects.ContainsKey(other) && timeline.Of(other)[0].Space != state.Space)
+                .ToList();
             // The account or Service of one that the same command has deleted may have survived.
             if (
                 chosen.Count > 0

@@ -9,16 +9,20 @@ namespace Dr.Application.Undo;
 /// <param name="IsSettled">No earlier history can change the answer.</param>
 internal sealed record ItemOutcome(bool Exists, Mistake? Mistake, bool IsSettled)
 {
+    // A point just before the restored state must not hide the deletions that came before it.
+    private static readonly TimeSpan s_lookBack = TimeSpan.FromHours(1);
+
     /// <summary>Whether it can be acted on if the earlier history cannot be read.</summary>
     public bool IsUsable => IsSettled || Mistake is { IsWeak: false, First.Order: > 0 };
 
-    /// <inheritdoc cref="ObjectResolution.FindDeletionsAsync" path="/param"/>
+    /// <param name="beforeDeletion">If false, an item that exists has no mistake.</param>
+    /// <param name="outdated">The newest interval if it does not reach the present; otherwise null.</param>
     public static ItemOutcome Of(
         Timeline timeline,
         int item,
         ObjectSelection selection,
         bool beforeDeletion,
-        bool isCurrent
+        HistoryInterval? outdated
     )
     {
         var exists =
@@ -30,21 +34,22 @@ internal sealed record ItemOutcome(bool Exists, Mistake? Mistake, bool IsSettled
         }
 
         var mistake = new MistakeSearch(timeline, item, selection, beforeDeletion).Find();
-        if (exists && !isCurrent)
+        if (exists && outdated is not null)
         {
-            // The deletion is probably not stored, unless a stored one has left objects missing.
+            // The deletion is probably not stored, unless one since the newest point has left objects missing.
+            var members = mistake?.Members.Where(member => member.Facts.Items.Contains(item)).ToList() ?? [];
             var isOpen =
-                mistake?.Members.Any(member =>
-                    member.Facts.Items.Contains(item) && member.Keeper == Keeper.User && member.Return is null
-                ) == true
-                && !mistake.Members.Any(member => selection.Names(member.Last.Name));
+                members.Exists(member =>
+                    member is { Keeper: Keeper.User, Return: null } && member.Start.Interval == outdated
+                ) && !members.Exists(member => selection.Names(member.Last.Name));
             return new(exists, isOpen ? mistake : null, IsSettled: !isOpen);
         }
 
         return new(exists, mistake, IsSettled: false);
     }
 
-    /// <summary>Whether the history is read far enough, including the deletions shortly before the mistake.</summary>
-    public bool IsFinal(HistoryInterval oldest) =>
-        IsSettled || (IsUsable && oldest.Start.Point.CompletedAt < Mistake!.First.Time - MistakeSearch.Recent);
+    /// <summary>Whether the history is read far enough to account for the deletions before the restored state too.</summary>
+    /// <param name="intervals">Those that were read, oldest first.</param>
+    public bool IsFinal(IReadOnlyList<HistoryInterval> intervals) =>
+        IsUsable && intervals[0].Start.Point.CompletedAt < (Mistake?.First.Time ?? intervals[^1].Until) - s_lookBack;
 }

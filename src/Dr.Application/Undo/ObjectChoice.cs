@@ -12,7 +12,8 @@ internal sealed record Chosen(ObjectState State, ObjectRole Role, int Order)
 }
 
 /// <summary>Collects the version of each object that a request restores, and the deletions that it leaves. Pure.</summary>
-internal sealed class ObjectChoice(Timeline timeline)
+/// <param name="isCopy">A copy has only the selected objects, and undoes nothing.</param>
+internal sealed class ObjectChoice(Timeline timeline, bool isCopy = false)
 {
     /// <summary>By key. An object comes after those that need it.</summary>
     public OrderedDictionary<string, Chosen> Objects { get; } = [];
@@ -31,6 +32,26 @@ internal sealed class ObjectChoice(Timeline timeline)
     public void AddMistake(int item, Mistake mistake, bool withSurvivors)
     {
         var first = mistake.First;
+        if (first is { IsCompared: true, Start.Facts: not null })
+        {
+            // The later of the two points was taken during the deletion, and has newer versions of what was left.
+            foreach (
+                var key in timeline.Keys.Except(
+                    mistake.Members.Where(member => member.Cause is null).Select(member => member.Last.Key)
+                )
+            )
+            {
+                if (
+                    timeline.Before(key, first.Order + 1) is { } left
+                    && left.Facts!.Items.Contains(item)
+                    && left.Space == first.Last.Name.Name
+                )
+                {
+                    Add(left, item, first.Order);
+                }
+            }
+        }
+
         foreach (var member in mistake.Members)
         {
             // An object that was created while its cause was in progress, such as a hook's Job, is part of the deletion itself.
@@ -48,13 +69,12 @@ internal sealed class ObjectChoice(Timeline timeline)
             AddCovered(item, first.Order, state => state.IsAlive);
         }
 
-        AddLosses(item, first.Order, first.Time);
-        mistake.Leftovers.ToList().ForEach(leftover => Losses[leftover.Last.Key] = (leftover, LossKind.Missing));
+        AddLosses(item, first.Order, null, [.. mistake.Members, .. mistake.Leftovers]);
     }
 
     /// <summary>Adds the objects of an item as they were before a change, and what went with those that were deleted later.</summary>
-    /// <param name="time">Of that state.</param>
-    public void AddState(int item, int order, DateTimeOffset time)
+    /// <param name="time">Of that state if the user has named it; otherwise null.</param>
+    public void AddState(int item, int order, DateTimeOffset? time)
     {
         AddCovered(item, order, _ => true);
         var later = timeline
@@ -70,13 +90,11 @@ internal sealed class ObjectChoice(Timeline timeline)
             {
                 Add(state, item, order);
             }
-
-            AddLoss(removal, order, time);
         }
 
         Undone.AddRange(later);
         AddOrphans(item, later, order);
-        AddLosses(item, order, time);
+        AddLosses(item, order, time, later);
     }
 
     /// <returns>The entry of the object, which keeps its version if it had one.</returns>
@@ -92,7 +110,7 @@ internal sealed class ObjectChoice(Timeline timeline)
     // The volume of a claim is decided together with the claim.
     private void Add(ObjectState state, int item, int order)
     {
-        if (state.Facts!.Items.Contains(item) || state.Name.Type != CoreTypes.Volumes)
+        if (state.Facts!.Items.Contains(item) || (!isCopy && state.Name.Type != CoreTypes.Volumes))
         {
             Add(state, state.Facts.Items.Count > 0 ? ObjectRole.Selected : ObjectRole.Related, order);
         }
@@ -130,45 +148,64 @@ internal sealed class ObjectChoice(Timeline timeline)
         }
     }
 
-    private void AddLosses(int item, int order, DateTimeOffset time)
+    /// <param name="related">The removals that are undone, or that belong to those.</param>
+    private void AddLosses(int item, int order, DateTimeOffset? time, IReadOnlyList<Removal> related)
     {
+        // A definition returns for one namespace, but has taken its objects from all.
+        var outside = related
+            .Concat(
+                related
+                    .Select(removal => removal.Root)
+                    .Distinct()
+                    .Where(root => root.Last.Space is null)
+                    .SelectMany(root => root.Tree)
+            )
+            .ToHashSet();
         foreach (
             var removal in timeline.Removals.Where(removal =>
-                removal.Order > 0
-                && (
-                    removal.Facts.Items.Contains(item)
-                    || (removal.Root.Facts.Items.Contains(item) && removal.Root.Order >= order)
-                )
+                !isCopy && removal.Order > 0 && (removal.Facts.Items.Contains(item) || outside.Contains(removal))
             )
         )
         {
-            AddLoss(removal, order, time);
+            // A user who names a state has chosen to leave the deletions before it, unless they are part of the same incident.
+            var isWanted =
+                removal.Root.Order >= order
+                || Leftovers.Contains(removal)
+                || (
+                    removal.Root.Keeper == Keeper.User
+                    && (time is null || (!removal.Root.IsCompared && time - removal.Root.Time <= MistakeSearch.Recent))
+                );
+            var isPassing =
+                removal.Born.Order > removal.Root.Order
+                || (removal.Last.Name.Type.Kind == "Pod" && (!isWanted || removal.Born.Order > order));
+            if (removal.Keeper != Keeper.Routine && removal.Root.Keeper != Keeper.Routine && !isPassing)
+            {
+                AddLoss(removal, isWanted);
+            }
         }
     }
 
-    private void AddLoss(Removal removal, int order, DateTimeOffset time)
+    private void AddLoss(Removal removal, bool isWanted)
     {
-        var (root, isLater) = (removal.Root, removal.Root.Order >= order);
-        var isPassing = removal.Born.Order > root.Order || removal.Last.Name.Type.Kind == "Pod";
-        var isRecent = root.Keeper == Keeper.User && !root.IsCompared && time - root.Time <= MistakeSearch.Recent;
-        if (removal.Keeper == Keeper.Routine || root.Keeper == Keeper.Routine || isPassing)
-        {
-            return;
-        }
-
+        var key = removal.Last.Key;
         if (removal.Return is null)
         {
-            Losses[removal.Last.Key] = (removal, isLater || isRecent ? LossKind.Missing : LossKind.Unwanted);
+            Losses[key] = (removal, isWanted ? LossKind.Missing : LossKind.Unwanted);
         }
         else if (
-            (isLater || isRecent)
+            isWanted
             && removal.Last.Name.Type == CoreTypes.Claims
             && !removal.Return.Facts!.IsRestored
-            && timeline.IsAliveAtEnd(removal.Last.Key)
+            && timeline.IsAliveAtEnd(key)
+            && !(Objects.GetValueOrDefault(key)?.State.Order <= removal.Last.Order)
         )
         {
             // It exists again, but perhaps with an empty volume. The plan compares the two.
-            Add(removal.Last, ObjectRole.Related, removal.Order);
+            Objects[key] = new(
+                removal.Last,
+                removal.Facts.Items.Count > 0 ? ObjectRole.Selected : ObjectRole.Related,
+                removal.Order
+            );
         }
     }
 }

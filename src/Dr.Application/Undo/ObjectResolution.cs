@@ -85,14 +85,9 @@ public sealed class ObjectResolution : IDisposable
         {
             await foreach (var interval in _history.IntervalsAsync(RestoreParts.Etcd, since, cancellationToken))
             {
-                var timeline = await PrependAsync(interval, cancellationToken);
-                outcomes =
-                [
-                    .. _selections.Select(
-                        (selection, item) => ItemOutcome.Of(timeline, item, selection, beforeDeletion, isCurrent)
-                    ),
-                ];
-                if (outcomes.TrueForAll(outcome => outcome.IsFinal(interval)))
+                await PrependAsync(interval, cancellationToken);
+                outcomes = Evaluate();
+                if (outcomes.TrueForAll(outcome => outcome.IsFinal(_reader.Intervals)))
                 {
                     break;
                 }
@@ -104,6 +99,8 @@ public sealed class ObjectResolution : IDisposable
             _note($"earlier deletions are not known: {exception.Message}");
         }
 
+        await WidenAsync(outcomes.SelectMany(outcome => outcome.Mistake?.Members ?? []), cancellationToken);
+        outcomes = Evaluate();
         _mistakes = [.. outcomes.Select(outcome => outcome.Mistake)];
         var found = new Dictionary<ItemPath, HistoryChange?>();
         foreach (var (item, outcome) in _items.Zip(outcomes))
@@ -117,6 +114,20 @@ public sealed class ObjectResolution : IDisposable
         }
 
         return found;
+
+        List<ItemOutcome> Evaluate() =>
+            [
+                .. _selections.Select(
+                    (selection, item) =>
+                        ItemOutcome.Of(
+                            _timeline!,
+                            item,
+                            selection,
+                            beforeDeletion,
+                            isCurrent ? null : _reader.Intervals[^1]
+                        )
+                ),
+            ];
     }
 
     /// <param name="source">The state that the user has named, or that was chosen for the deletions that were found.</param>
@@ -131,38 +142,39 @@ public sealed class ObjectResolution : IDisposable
             return null;
         }
 
-        var isNamed = _timeline is null;
-        var timeline = _timeline ?? await ReadFromAsync(source, cancellationToken);
+        var (isNamed, end) = (_timeline is null, source.Replays.GetValueOrDefault(RestoreParts.Etcd)?.End);
+        if (isNamed)
+        {
+            await ReadFromAsync(source, cancellationToken);
+            var order = _timeline!.OrderAfter(end);
+            await WidenAsync(
+                _timeline.Removals.Where(removal => removal.Order >= order && removal.Facts.Items.Count > 0),
+                cancellationToken
+            );
+        }
+
         if (!_reader.IsDecodable || await StartAsync(cancellationToken) is not { } decoder)
         {
             return null;
         }
 
-        var (choice, end) = (new ObjectChoice(timeline), source.Replays.GetValueOrDefault(RestoreParts.Etcd)?.End);
-        var order = isNamed
-            ? timeline.Changes.FirstOrDefault(change => !(change.After < end))?.Order ?? Timeline.End
-            : Timeline.End;
+        var (timeline, choice) = (_timeline!, new ObjectChoice(_timeline!, IsCopy));
         foreach (var (item, mistake) in _mistakes.Index().OrderBy(pair => pair.Item is null))
         {
-            if (mistake is null)
-            {
-                choice.AddState(
-                    item,
-                    order,
-                    isNamed ? source.At ?? source.Point.StartedAt : _reader.Intervals[^1].Until
-                );
-            }
-            else
+            if (mistake is not null)
             {
                 choice.AddMistake(item, mistake, withSurvivors: !_isCurrent || _request.Overwrite || IsCopy);
             }
+            else
+            {
+                choice.AddState(
+                    item,
+                    isNamed ? timeline.OrderAfter(end) : Timeline.End,
+                    isNamed ? source.At ?? source.Point.StartedAt : null
+                );
+            }
         }
 
-        // Objects outside the namespace that is copied are the original's.
-        choice
-            .Objects.Values.Where(chosen => IsCopy && chosen.State.Space is null)
-            .ToList()
-            .ForEach(chosen => choice.Objects.Remove(chosen.State.Key));
         await new Dependencies(timeline, choice, _decoder, _isCurrent, IsCopy).AddAsync(cancellationToken);
         var first = _mistakes.OfType<Mistake>().MinBy(mistake => mistake.First.Order)?.First;
         return new ResolvedList(choice, _decoder, _names, IsCopy).Create(
@@ -200,8 +212,17 @@ public sealed class ObjectResolution : IDisposable
         return first.ToChange(_names.Of(first.Last.Name));
     }
 
+    // Reading all namespaces takes longer, so it is done only for removals that may have reached them.
+    private async Task WidenAsync(IEnumerable<Removal> removals, CancellationToken cancellationToken)
+    {
+        foreach (var interval in !IsCopy && removals.Any(removal => removal.Root.MaySpread) ? _reader.Widen() : [])
+        {
+            await PrependAsync(interval, cancellationToken);
+        }
+    }
+
     // What was deleted after the named state is needed only to account for it.
-    private async Task<Timeline> ReadFromAsync(RestoreSource.FromPoint source, CancellationToken cancellationToken)
+    private async Task ReadFromAsync(RestoreSource.FromPoint source, CancellationToken cancellationToken)
     {
         try
         {
@@ -221,15 +242,14 @@ public sealed class ObjectResolution : IDisposable
             _reader.Clear();
         }
 
-        return _reader.Intervals.Count > 0
-            ? _timeline!
-            : await PrependAsync(
-                new(RestoreParts.Etcd, source, source.Replays.GetValueOrDefault(RestoreParts.Etcd), null),
-                cancellationToken
-            );
+        if (_reader.Intervals.Count == 0)
+        {
+            var replay = source.Replays.GetValueOrDefault(RestoreParts.Etcd);
+            await PrependAsync(new(RestoreParts.Etcd, source, replay, null), cancellationToken);
+        }
     }
 
-    private async Task<Timeline> PrependAsync(HistoryInterval interval, CancellationToken cancellationToken)
+    private async Task PrependAsync(HistoryInterval interval, CancellationToken cancellationToken)
     {
         await _reader.PrependAsync(interval, cancellationToken);
         _timeline = _reader.ToTimeline();
@@ -243,8 +263,6 @@ public sealed class ObjectResolution : IDisposable
         {
             _timeline = _reader.ToTimeline();
         }
-
-        return _timeline;
     }
 
     /// <returns>Null if the sandbox does not start. The restore reports that when it tries to read the Secrets.</returns>

@@ -56,7 +56,7 @@ internal sealed record StateFacts(UInt128 Fingerprint, Keeper Keeper, IReadOnlyL
     /// <summary>The key with which it is encrypted, as long as it is not decoded. Nothing else is known until then.</summary>
     public string? Lock { get; init; }
 
-    /// <summary>Their uids.</summary>
+    /// <summary>Their uids. A token belongs to its service account.</summary>
     public IReadOnlyList<string> Owners { get; init; } = [];
 
     public HelmRecord? Record { get; init; }
@@ -85,7 +85,14 @@ internal sealed record StateFacts(UInt128 Fingerprint, Keeper Keeper, IReadOnlyL
             Uid = value.Uid,
             IsTerminating = value.IsTerminating,
             Lock = SecretLocks.KeyOf(bytes),
-            Owners = [.. OwnerReference.Of(outline).Select(owner => owner.Uid)],
+            Owners =
+            [
+                .. OwnerReference
+                    .Of(outline)
+                    .Select(owner => owner.Uid)
+                    .Append(outline.Annotation("kubernetes.io/service-account.uid"))
+                    .OfType<string>(),
+            ],
             Record = HelmRecord.Of(outline),
             Release = HelmRecord.Of(outline)?.Release ?? HelmRecord.ReleaseOf(outline),
             IsRestored = bytes.IndexOf(s_manager) >= 0,
@@ -102,7 +109,7 @@ internal sealed record StateFacts(UInt128 Fingerprint, Keeper Keeper, IReadOnlyL
             "endpoints" => bytes.IndexOf("kube-controller-manager"u8) >= 0 || bytes.IndexOf("k3s"u8) >= 0,
             "secrets" when bytes.IndexOf("kubernetes.io/service-account-token"u8) >= 0 =>
                 ClusterRecords.IsGeneratedToken(name.Name),
-            "pods" or "jobs.batch" => isHook || value.Expires,
+            "pods" or "jobs.batch" => isHook || value is { HasEnded: true, Expires: true },
             _ => HelmRecord.Of(outline) is { Status: "superseded" }
                 || outline
                     .Annotation("helm.sh/hook-delete-policy")
@@ -110,6 +117,7 @@ internal sealed record StateFacts(UInt128 Fingerprint, Keeper Keeper, IReadOnlyL
         };
         var isOfController =
             isHook
+            || value.HasEnded
             || OwnerReference.Of(outline).Count > 0
             || (name.Type.Name, name.Name)
                 is

@@ -1,6 +1,7 @@
 using Dr.Application.History;
 using Dr.Modules.Browsing;
 using Dr.Modules.Topology;
+using Dr.Sources.Kubernetes.Selection;
 
 namespace Dr.Application.Undo;
 
@@ -41,6 +42,11 @@ internal sealed class Removal(ObjectState born, ObjectState last, ObjectState st
 
     /// <summary>It is the mark with which <c>helm uninstall</c> begins.</summary>
     public bool IsUninstall => start.Facts?.Record is { IsRemoval: true };
+
+    /// <summary>Whether it may have removed objects of any namespace.</summary>
+    public bool MaySpread =>
+        IsUninstall
+        || (last.Space is null && (Consequences.Count > 0 || last.Name.Type.Name == CustomTypes.Definitions));
 
     public Keeper Keeper => IsOfDeployment && Facts.Keeper == Keeper.User ? Keeper.Controller : Facts.Keeper;
 

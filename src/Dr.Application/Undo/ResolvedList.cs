@@ -8,7 +8,7 @@ using Dr.Sources.Kubernetes.Selection;
 namespace Dr.Application.Undo;
 
 /// <summary>Turns a decoded choice into the value that the plan holds: without the cluster's own objects, and with the losses.</summary>
-/// <param name="isCopy">A copy undoes nothing, so it has no losses.</param>
+/// <param name="isCopy">A copy undoes nothing, so what it leaves out is not a loss.</param>
 internal sealed class ResolvedList(ObjectChoice choice, StateDecoder decoder, ObjectNames names, bool isCopy)
 {
     private readonly List<ResolvedObject> _objects = [];
@@ -25,11 +25,7 @@ internal sealed class ResolvedList(ObjectChoice choice, StateDecoder decoder, Ob
         }
 
         choice.Objects.Values.ToList().ForEach(chosen => Add(chosen, new ObjectRules(services)));
-        foreach (
-            var (removal, kind) in choice
-                .Losses.Values.Where(_ => !isCopy)
-                .OrderByDescending(loss => loss.Removal.Order)
-        )
+        foreach (var (removal, kind) in choice.Losses.Values.OrderByDescending(loss => loss.Removal.Order))
         {
             if (choice.Objects.GetValueOrDefault(removal.Last.Key) is null or { Role: ObjectRole.Needed })
             {
@@ -37,7 +33,7 @@ internal sealed class ResolvedList(ObjectChoice choice, StateDecoder decoder, Ob
                 Lose(
                     removal.Last,
                     kind,
-                    $"it was deleted {when}, and {(kind == LossKind.Missing ? "is still missing" : "stays deleted")}; `dr-restore restore {names.Of(removal.Last.Name)}` restores it"
+                    $"it was deleted {when}, and {(kind == LossKind.Missing ? "is still missing" : "stays deleted")}; `dr-restore restore {names.Of(removal.Last.Name)}` restores it, and `{removal.Root.Option}` all that went with it"
                 );
             }
         }

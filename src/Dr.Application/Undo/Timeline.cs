@@ -13,6 +13,7 @@ internal sealed class Timeline
     // Helm deletes the older records of a release after the one that it has marked.
     private static readonly TimeSpan s_afterwards = TimeSpan.FromSeconds(10);
 
+    private readonly IReadOnlyList<ObjectState> _changes;
     private readonly Dictionary<string, List<ObjectState>> _byKey;
     private readonly Dictionary<ObjectNeed, string> _keys = [];
     private readonly List<ObjectState> _ofUsers = [];
@@ -20,7 +21,7 @@ internal sealed class Timeline
     /// <param name="start">The objects that exist before the first change.</param>
     public Timeline(IReadOnlyList<ObjectState> start, IReadOnlyList<ObjectState> changes)
     {
-        Changes = changes;
+        _changes = changes;
         foreach (var (index, change) in changes.Index())
         {
             var isSameComparison =
@@ -44,14 +45,17 @@ internal sealed class Timeline
         FindCauses();
     }
 
-    public IReadOnlyList<ObjectState> Changes { get; }
-
     /// <summary>Oldest first. One of order 0 began before the timeline.</summary>
     public IReadOnlyList<Removal> Removals { get; }
 
     public IEnumerable<string> Keys => _byKey.Keys;
 
     public IReadOnlyList<ObjectState> Of(string key) => _byKey[key];
+
+    /// <summary>The order of the first change after a revision.</summary>
+    /// <param name="revision">Null for the start.</param>
+    public int OrderAfter(long? revision) =>
+        _changes.FirstOrDefault(change => !(change.After < revision))?.Order ?? End;
 
     public string? KeyOf(ObjectNeed need) => _keys.GetValueOrDefault(need);
 

@@ -8,8 +8,8 @@ using Dr.Sources.Kubernetes.Comparison;
 namespace Dr.Application.Undo;
 
 /// <summary>
-/// Reads the states of objects from etcd's snapshots and changes, back in time. It keeps the namespaces of the requested items and
-/// cluster-scoped objects, and their values go to a temporary file.
+/// Reads the states of objects from etcd's snapshots and changes, back in time. It keeps the namespaces of the requested items,
+/// cluster-scoped objects, and the roles that may grant rights to their accounts. The values go to a temporary file.
 /// </summary>
 internal sealed class TimelineReader(
     IReadOnlyList<ObjectSelection> items,
@@ -19,7 +19,7 @@ internal sealed class TimelineReader(
 {
     private readonly ObjectKeys _keys = new(types);
     private readonly ValueSpool _values = new(scratch);
-    private readonly HashSet<string>? _spaces = items.All(item => item.Namespaces is not null)
+    private HashSet<string>? _spaces = items.All(item => item.Namespaces is not null)
         ? [.. items.SelectMany(item => item.Namespaces!)]
         : null;
     private readonly List<ObjectState> _changes = [];
@@ -83,6 +83,21 @@ internal sealed class TimelineReader(
         Intervals.Insert(0, interval);
     }
 
+    /// <summary>Starts over, with all namespaces.</summary>
+    /// <returns>The intervals to read again, newest first; none if it has all namespaces already.</returns>
+    public List<HistoryInterval> Widen()
+    {
+        if (_spaces is null)
+        {
+            return [];
+        }
+
+        List<HistoryInterval> intervals = [.. Enumerable.Reverse(Intervals)];
+        _spaces = null;
+        Clear();
+        return intervals;
+    }
+
     public void Clear()
     {
         _start = [];
@@ -117,7 +132,12 @@ internal sealed class TimelineReader(
     private bool IsWanted(string key) =>
         key.StartsWith(_prefix, StringComparison.Ordinal)
         && key[_prefix.Length..].Split('/') is not ["events" or "minions", ..] and var path
-        && (_spaces is null || ObjectKeys.SpaceOf(path) is not { } space || _spaces.Contains(space));
+        && (
+            _spaces is null
+            || ObjectKeys.SpaceOf(path) is not { } space
+            || _spaces.Contains(space)
+            || path[0] is "rolebindings" or "roles"
+        );
 
     private async Task<List<ObjectState>> ReadPointAsync(
         HistoryInterval interval,

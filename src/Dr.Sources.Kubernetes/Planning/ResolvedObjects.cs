@@ -34,7 +34,7 @@ public enum ObjectRole
     /// <summary>It is outside the selection, and was deleted with it or has lost its owner.</summary>
     Related,
 
-    /// <summary>It is cluster-scoped, and is restored only if it is missing together with an object that needs it.</summary>
+    /// <summary>It is outside the selection, and is restored only if it is missing together with an object that needs it.</summary>
     Needed,
 
     /// <summary>A namespace, definition, volume or Secret that is used as with any selection.</summary>

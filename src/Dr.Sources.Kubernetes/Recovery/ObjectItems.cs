@@ -119,7 +119,11 @@ internal static class ObjectItems
                 : Array.Empty<RestoreItem>(),
             .. plan
                 .Notices.Where(notice =>
-                    notice is { IsDegrading: true, Code: Collisions.Code or "objects.selector-unmatched" }
+                    notice
+                        is {
+                            IsDegrading: true,
+                            Code: Collisions.Code or NewerReleases.Code or "objects.selector-unmatched"
+                        }
                 )
                 .DistinctBy(notice => notice.Subject)
                 .Select(notice =>

@@ -9,7 +9,7 @@ namespace Dr.Sources.Kubernetes.Recovery;
 /// <summary>Reports missing Secrets and the objects that need them. Requests only metadata, never values.</summary>
 internal sealed class SecretCheck(ApiClient client, ObjectsInventory inventory)
 {
-    private const string ListOfMetadataAlone = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
+    public const string ListOfMetadataAlone = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
 
     private const string MetadataAlone = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1";
 

@@ -67,7 +67,10 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
 
         if (inventory.IsTargeted)
         {
-            var types = selected.All.Select(item => item.Name.Type.Name).ToHashSet();
+            var types = selected
+                .All.Select(item => item.Name.Type.Name)
+                .Concat(selection.Added.Select(name => name.Split(' ')[0]))
+                .ToHashSet();
             facts = facts with { Types = [.. facts.Types.Where(type => types.Contains(type.Type))] };
             inventory = inventory with
             {

@@ -89,7 +89,7 @@ internal sealed class StoredOwnership(
         if (
             isWritten
             && one.IsKept(inventory)
-            && live["status"] is null
+            && (live["status"] is null || _status.IsHeld(one.Name, live))
             && await _status.WriteAsync(one, target, () => live, cancellationToken) is { } refusal
         )
         {
@@ -117,7 +117,11 @@ internal sealed class StoredOwnership(
 
     private bool IsWrittenByDr(StagedObject one, JsonObject stored, JsonObject live) =>
         live.ListAt("metadata", "managedFields").Any(entry => entry.TextAt("manager") == ApiWrite.FieldManager)
-        && ((one.Name.Type != CoreTypes.Secrets && !one.IsKept(inventory)) || IsUnchanged(one, stored, live));
+        && (
+            (one.Name.Type != CoreTypes.Secrets && !one.IsKept(inventory))
+            || _status.IsHeld(one.Name, live)
+            || IsUnchanged(one, stored, live)
+        );
 
     private bool IsUnchanged(StagedObject one, JsonObject stored, JsonObject live) =>
         one.Name.Type == CoreTypes.Secrets

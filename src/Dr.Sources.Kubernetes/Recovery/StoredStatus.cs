@@ -7,7 +7,7 @@ using Dr.Sources.Kubernetes.Planning;
 namespace Dr.Sources.Kubernetes.Recovery;
 
 /// <summary>
-/// Gives a custom resource or a finished job its stored status right after it was written, before its controller repeats work that is
+/// Gives a custom resource or a job its stored status right after it was written, before its controller repeats work that is
 /// done. A copy gets none, because a status may name things outside the cluster that belong to the original. Safe for concurrent use.
 /// </summary>
 internal sealed class StoredStatus(
@@ -23,6 +23,10 @@ internal sealed class StoredStatus(
     private readonly ObjectWriter _writer = new(client);
 
     public bool Has(ObjectName name) => decoded.Has(name);
+
+    /// <summary>Whether the target has a job as <see cref="Prepare"/> makes it.</summary>
+    public bool IsHeld(ObjectName name, JsonObject live) =>
+        name.Type.Name == Jobs && (int?)live.At("spec", "parallelism") == 0 && Find(name) is not null;
 
     /// <summary>Adapts an object that is about to be created.</summary>
     public void Prepare(ObjectName name, JsonObject content)
@@ -57,7 +61,7 @@ internal sealed class StoredStatus(
         if (
             Find(one.Name) is not { } stored
             || read() is var live && live.TextAt("metadata", "uid") == stored.TextAt("metadata", "uid")
-            || (one.WasThere && one.Name.Type.Name == Jobs)
+            || (one.Name.Type.Name == Jobs && !IsHeld(one.Name, live))
         )
         {
             return null;
@@ -105,12 +109,31 @@ internal sealed class StoredStatus(
         }
     }
 
-    private JsonObject? Find(ObjectName name) =>
-        inventory.NamespaceMapping is null
-        && (!name.Type.IsKubernetes || name.Type.Name == Jobs)
-        && decoded.Find(name) is { } stored
-        && stored.ObjectAt("status") is { Count: > 0 }
-        && (name.Type.Name != Jobs || IndexEntry.IsFinished(name.Type, stored))
-            ? stored
-            : null;
+    /// <returns>The stored object with the status to write; null if there is none.</returns>
+    private JsonObject? Find(ObjectName name)
+    {
+        if (
+            inventory.NamespaceMapping is not null
+            || (name.Type.IsKubernetes && name.Type.Name != Jobs)
+            || decoded.Find(name) is not { } stored
+        )
+        {
+            return null;
+        }
+
+        // Of a running job, only the completed work still holds.
+        if (
+            name.Type.Name == Jobs
+            && !IndexEntry.IsFinished(name.Type, stored)
+            && stored.ObjectAt("status") is { } status
+        )
+        {
+            stored.RemoveWithin(
+                "status",
+                [.. status.Select(member => member.Key).Except(["succeeded", "completedIndexes"])]
+            );
+        }
+
+        return stored.ObjectAt("status") is { Count: > 0 } ? stored : null;
+    }
 }

@@ -115,6 +115,11 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source)
             Findings.AddRange(names.Select(name => Discarded(name, decoded.Find(name))).OfType<Finding>());
         }
 
+        if (decoded is not null && inventory.NamespaceMapping is null)
+        {
+            Findings.AddRange(await new NewerReleases(client).FindAsync(decoded, cancellationToken));
+        }
+
         var definitions = names
             .Select(name => name.Type)
             .Where(type => !type.IsKubernetes)
@@ -156,7 +161,7 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source)
                 {
                     _found[$"{name}"] = types.For(name) is { } served ? await client.FindAsync(served, stop) : null;
                 }
-                // An account with rights in one namespace must be able to restore that. It cannot determine whether these are missing.
+                // An account that may not read a cluster-scoped object could not restore it either.
                 catch (ClusterException exception)
                     when (exception.Kind == ClusterErrorKind.Forbidden && name.Namespace is null)
                 {

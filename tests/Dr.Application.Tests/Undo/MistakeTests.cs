@@ -26,21 +26,17 @@ public sealed class MistakeTests
     }
 
     [Theory]
-    [InlineData(3, true, LossKind.Missing)]
-    [InlineData(30, false, LossKind.Missing)]
-    [InlineData(600, false, LossKind.Unwanted)]
-    public void A_deletion_before_a_pause_or_another_change_is_reported_and_not_undone(
-        int seconds,
-        bool isEdited,
-        LossKind kind
-    )
+    [InlineData(3, true)]
+    [InlineData(30, false)]
+    [InlineData(600, false)]
+    public void A_deletion_before_a_pause_or_another_change_is_reported_and_not_undone(int seconds, bool isEdited)
     {
         var story = new Story("namespace/shop").Create(App, Old).Wait(60).Delete(Old).Wait(seconds);
 
         var choice = (isEdited ? story.Edit(App) : story).Delete(App).Undo();
 
         Assert.Equal([App], Restored(choice));
-        Assert.Equal(kind, choice.Losses[Old].Kind);
+        Assert.Equal(LossKind.Missing, choice.Losses[Old].Kind);
     }
 
     [Fact]
@@ -56,6 +52,7 @@ public sealed class MistakeTests
             .Delete(App);
 
         Assert.Equal(1, story.Undo().Objects[Claim].State.Order);
+        Assert.Equal(1, story.StateBefore(5).Objects[Claim].State.Order);
     }
 
     [Theory]
@@ -103,6 +100,26 @@ public sealed class MistakeTests
 
         Assert.Equal([Definition, Key, Widget], Restored(story.Undo(isWhole: false)));
         Assert.Equal([Definition, Key, Widget], Restored(story.StateBefore(5)));
+    }
+
+    [Fact]
+    public void The_objects_of_a_definition_in_other_namespaces_are_losses()
+    {
+        const string Other = "Widget/blog/main";
+        var story = new Story("namespace/shop").Create(Definition, Widget, Other).Wait(60);
+
+        var choice = story.Terminate(Definition).Delete(Widget, Other, Definition).Undo();
+
+        Assert.Equal([Widget], Restored(choice));
+        Assert.Equal(LossKind.Missing, choice.Losses[Other].Kind);
+    }
+
+    [Fact]
+    public void A_pod_that_had_existed_before_the_mistake_is_a_loss()
+    {
+        var story = new Story("namespace/shop").Create(Old, "Pod/shop/tool").Wait(60).Delete(Old).Wait(20);
+
+        Assert.Equal(LossKind.Missing, story.Delete("Pod/shop/tool").Undo().Losses["Pod/shop/tool"].Kind);
     }
 
     [Fact]
@@ -162,13 +179,14 @@ public sealed class MistakeTests
     public void Housekeeping_is_no_mistake_and_no_loss()
     {
         var story = new Story("namespace/shop")
-            .Create(App, "ReplicaSet/shop/web", "Pod/shop/debug")
+            .Create(App, "ReplicaSet/shop/web")
             .CreateOwned("Pod/shop/web-1", "ReplicaSet/shop/web");
         story
             .Record(Record, "superseded")
             .Wait(60)
             .Delete(App)
             .Wait(30)
+            .Create("Pod/shop/debug")
             .Delete("Pod/shop/web-1", Record, "Pod/shop/debug");
 
         var choice = story.Undo();

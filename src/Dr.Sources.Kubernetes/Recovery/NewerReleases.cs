@@ -1,0 +1,57 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Dr.Findings;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Sources.Kubernetes.Model;
+
+namespace Dr.Sources.Kubernetes.Recovery;
+
+/// <summary>Finds Helm releases that have a later revision in the target than the restored one. A restore deletes nothing, so that stays current.</summary>
+internal sealed class NewerReleases(ApiClient client)
+{
+    public const string Code = "objects.newer-release";
+
+    public async Task<List<Finding>> FindAsync(DecodedObjects decoded, CancellationToken cancellationToken)
+    {
+        var findings = new List<Finding>();
+        var current = decoded
+            .Secrets.Where(secret => secret.IsSelected && HelmRecord.Of(secret.Content) is { Status: "deployed" })
+            .ToList();
+        foreach (var records in current.GroupBy(secret => secret.Name.Namespace!, secret => secret.Content))
+        {
+            var live = await new ObjectList(
+                client,
+                CoreTypes.Secrets,
+                records.Key,
+                SecretCheck.ListOfMetadataAlone
+            ).SelectAsync(secret => secret, cancellationToken);
+            foreach (var record in records)
+            {
+                var release = HelmRecord.Of(record)!.Release;
+                var newest = live.Where(other => HelmRecord.Of(other)?.Release == release)
+                    .Select(RevisionOf)
+                    .DefaultIfEmpty()
+                    .Max();
+                findings.AddRange(
+                    newest > RevisionOf(record)
+                        ? [Newer(records.Key, record.Label("name")!, RevisionOf(record), newest)]
+                        : []
+                );
+            }
+        }
+
+        return findings;
+    }
+
+    private static int RevisionOf(JsonObject record) =>
+        int.TryParse(record.Label("version"), CultureInfo.InvariantCulture, out var revision) ? revision : 0;
+
+    private static Finding Newer(string space, string name, int restored, int newest) =>
+        new(
+            Severity.Warning,
+            Code,
+            $"release {space}/{name}",
+            $"Helm keeps using its revision {newest}, which is newer than the restored revision {restored}",
+            $"to make the restored one current, run `helm rollback {name} {restored} -n {space}`"
+        );
+}
