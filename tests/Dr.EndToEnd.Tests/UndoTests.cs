@@ -250,7 +250,7 @@ public sealed class UndoTests : IAsyncLifetime
         await KubectlAsync("""patch pvc/data --type=merge --patch={"metadata":{"finalizers":null}}""");
         await KubectlAsync("delete pvc/data");
         var reason =
-            $"{report.Json["rows"]!.AsArray().Single(row => $"{row!["name"]}".EndsWith("/data", StringComparison.Ordinal))!["reason"]}";
+            $"{report.Json["rows"]!.AsArray().Single(row => $"{row!["name"]}" == "PersistentVolumeClaim/shop/data")!["reason"]}";
         (await RunAsync($"{reason.Split('`')[1]["dr-restore ".Length..]} --yes")).AssertExitCode(0);
         Assert.Equal("with-data", await KubectlAsync("get pvc/data -o jsonpath={.spec.volumeName}"));
     }

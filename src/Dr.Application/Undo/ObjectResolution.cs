@@ -176,10 +176,7 @@ public sealed class ObjectResolution : IDisposable
         }
 
         await new Dependencies(timeline, choice, _decoder, _isCurrent, IsCopy).AddAsync(cancellationToken);
-        var first = _mistakes.OfType<Mistake>().MinBy(mistake => mistake.First.Order)?.First;
-        return new ResolvedList(choice, _decoder, _names, IsCopy).Create(
-            first?.Option ?? (end is null ? $"--from {source.Point.Id}" : $"--at-revision {end}")
-        ) with
+        return new ResolvedList(choice, _decoder, _names, IsCopy).Create() with
         {
             Findings = [.. ObjectSandbox.Older(decoder.Client, ObjectsFacts.Of(source.Point.Manifest))],
         };

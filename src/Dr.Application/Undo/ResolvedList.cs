@@ -15,8 +15,7 @@ internal sealed class ResolvedList(ObjectChoice choice, StateDecoder decoder, Ob
     private readonly List<LostObject> _losses = [];
     private readonly SortedSet<string> _locks = new(StringComparer.Ordinal);
 
-    /// <inheritdoc cref="ResolvedObjects(IReadOnlyList{ResolvedObject}, string)"/>
-    public ResolvedObjects Create(string state)
+    public ResolvedObjects Create()
     {
         var services = new ServicesWithSelector();
         foreach (var chosen in choice.Objects.Values.Where(chosen => chosen.State.Name.Type == CoreTypes.Services))
@@ -39,7 +38,7 @@ internal sealed class ResolvedList(ObjectChoice choice, StateDecoder decoder, Ob
         }
 
         var locked = _locks.Count == 0 ? null : EncryptionFile.Lacking(_locks);
-        return new(_objects, state)
+        return new(_objects)
         {
             Losses = _losses,
             SecretsObstacle = locked is null ? null : new(locked.Message, locked.Hint),

@@ -19,6 +19,9 @@ public sealed record ObjectVersion(
     public static ObjectVersion Of(ObjectName name, string key, RecoveryPointId point, long? after) =>
         new(name.Type.ApiVersion, name.Type.Kind, name.Type.Plural, name.Namespace, name.Name, key, point, after);
 
+    /// <summary>The option of <c>restore</c> for a state that has this version.</summary>
+    public string ToOption() => After is { } after ? $"--at-revision {after + 1}" : $"--from {Point}";
+
     public ObjectName ToName() =>
         new(
             new(ResourceType.GroupOf(ApiVersion), ApiVersion.Split('/')[^1], Kind, Plural, Namespace is not null),

@@ -4,8 +4,7 @@ using Dr.Modules.Restores;
 namespace Dr.Sources.Kubernetes.Planning;
 
 /// <summary>A request of <c>restore</c>, resolved into the objects that etcd has stored, each with its own version. Holds no values.</summary>
-/// <param name="State">The option that asks for the same state again, such as <c>--at-revision 42</c>.</param>
-public sealed record ResolvedObjects(IReadOnlyList<ResolvedObject> Objects, string State)
+public sealed record ResolvedObjects(IReadOnlyList<ResolvedObject> Objects)
 {
     /// <summary>The objects in the scope of the request that it does not restore.</summary>
     public IReadOnlyList<LostObject> Losses { get; init; } = [];

@@ -91,13 +91,22 @@ internal static class ObjectItems
         }
     }
 
+    private static string OptionFor(ObjectsInventory inventory, PlannedClaim claim) =>
+        inventory
+            .Resolved?.Objects.Select(item => item.Version)
+            .FirstOrDefault(version =>
+                version.Kind == CoreTypes.Claims.Kind && $"{version.Namespace}/{version.Name}" == claim.Captured
+            )
+            ?.ToOption()
+        ?? "--from POINT";
+
     private static RestoreItem Moved(ObjectsInventory inventory, PlannedClaim claim, FormerVolume former) =>
         NotRestored(
             $"{CoreTypes.Claims.Kind}/{claim.Name}",
             $"it has {(claim.Volume is null ? "no volume" : $"the PersistentVolume {claim.Volume}")}, and not the storage that it had in {former.Name}; "
                 + (
                     former.IsRetained
-                        ? $"to get that back, stop its pods, delete the claim, and run `dr-restore restore {CoreTypes.Claims.Kind}/{claim.Name} {inventory.Resolved?.State ?? "--from POINT"}`"
+                        ? $"to get that back, stop its pods, delete the claim, and run `dr-restore restore {CoreTypes.Claims.Kind}/{claim.Name} {OptionFor(inventory, claim)}`"
                         : "the point has none of its files, so recover them from the storage system"
                 )
         );
