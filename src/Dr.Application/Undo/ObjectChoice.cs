@@ -167,14 +167,7 @@ internal sealed class ObjectChoice(Timeline timeline, bool isCopy = false)
             )
         )
         {
-            // A user who names a state has chosen to leave the deletions before it, unless they are part of the same incident.
-            var isWanted =
-                removal.Root.Order >= order
-                || Leftovers.Contains(removal)
-                || (
-                    removal.Root.Keeper == Keeper.User
-                    && (time is null || (!removal.Root.IsCompared && time - removal.Root.Time <= MistakeSearch.Recent))
-                );
+            var isWanted = removal.Root.Order >= order || Leftovers.Contains(removal) || IsOpen(removal, time);
             var isPassing =
                 removal.Born.Order > removal.Root.Order
                 || (removal.Last.Name.Type.Kind == "Pod" && (!isWanted || removal.Born.Order > order));
@@ -183,6 +176,18 @@ internal sealed class ObjectChoice(Timeline timeline, bool isCopy = false)
                 AddLoss(removal, isWanted);
             }
         }
+    }
+
+    /// <summary>Whether a deletion before the restored state may be a mistake too.</summary>
+    private static bool IsOpen(Removal removal, DateTimeOffset? time)
+    {
+        var root = removal.Root;
+        // An earlier undo has left out finished pods and the like on purpose.
+        var isLeftOut = removal.Keeper != Keeper.User && root.Return?.Facts!.IsRestored == true;
+        // A user who names a state has chosen to leave the deletions before it, unless they are of the same incident.
+        return root.Keeper == Keeper.User
+            && !isLeftOut
+            && (time is null || (!root.IsCompared && time - root.Time <= MistakeSearch.Recent));
     }
 
     private void AddLoss(Removal removal, bool isWanted)

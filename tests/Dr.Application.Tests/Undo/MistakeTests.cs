@@ -123,6 +123,15 @@ public sealed class MistakeTests
     }
 
     [Fact]
+    public void A_pod_that_an_earlier_undo_has_left_out_is_no_loss()
+    {
+        var story = new Story("namespace/shop").Create(Shop, App, "Pod/shop/done").Wait(60);
+        story.Terminate(Shop).Delete(App, "Pod/shop/done", Shop).Wait(60).Restore(Shop).Restore(App).Wait(60);
+
+        Assert.Equal([App], story.Delete(App).Undo().Losses.Keys);
+    }
+
+    [Fact]
     public void An_orphan_is_taken_as_it_was_with_its_owner()
     {
         var story = new Story(Widget).Create(Widget).CreateOwned(Key, Widget).Wait(60);
