@@ -132,6 +132,17 @@ public sealed class MistakeTests
     }
 
     [Fact]
+    public void A_lasting_hook_and_manual_endpoints_are_losses()
+    {
+        const string Endpoints = "Endpoints/shop/external";
+        var story = new Story("namespace/shop").Create(Old, Endpoints).CreateHook(Key).Wait(60).Delete(Old).Wait(20);
+
+        var losses = story.Delete(Key, Endpoints).Undo().Losses;
+
+        Assert.Equal((LossKind.Missing, LossKind.Missing), (losses[Key].Kind, losses[Endpoints].Kind));
+    }
+
+    [Fact]
     public void An_orphan_is_taken_as_it_was_with_its_owner()
     {
         var story = new Story(Widget).Create(Widget).CreateOwned(Key, Widget).Wait(60);

@@ -42,6 +42,9 @@ internal sealed class Story(params string[] items)
                 )
         );
 
+    public Story CreateHook(string name) =>
+        Create(name, metadata => metadata["annotations"] = new JsonObject { ["helm.sh/hook"] = "pre-install" });
+
     public Story CreateOfRelease(string name) =>
         Create(
             name,
@@ -127,7 +130,7 @@ internal sealed class Story(params string[] items)
             _ => "",
         };
         return new(
-            new(group, "v1", kind, $"{kind.ToLowerInvariant()}s", parts.Length == 3),
+            new(group, "v1", kind, $"{kind.ToLowerInvariant().TrimEnd('s')}s", parts.Length == 3),
             parts.Length == 3 ? parts[1] : null,
             parts[^1]
         );
