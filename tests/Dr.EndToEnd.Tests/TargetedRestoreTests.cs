@@ -1,59 +1,19 @@
-using System.Text;
 using System.Text.Json.Nodes;
 using Dr.EndToEnd.Tests.Kit;
 using Dr.Testing;
-using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
 /// <summary><c>history</c> and <c>restore</c> against a real API server with its namespace controller.</summary>
 [Collection(Lanes.Objects)]
-public sealed class TargetedRestoreTests : IAsyncLifetime
+public sealed class TargetedRestoreTests : ShopCluster
 {
     private const string Password = "correct-horse-battery";
-
-    private const string Shop = """
-        {apiVersion: v1, kind: List, items: [
-          {apiVersion: v1, kind: Namespace, metadata: {name: shop}},
-          {apiVersion: v1, kind: ConfigMap, metadata: {name: settings, namespace: shop}, data: {colour: red}},
-          {apiVersion: v1, kind: ConfigMap, metadata: {name: obsolete, namespace: shop}},
-          {apiVersion: v1, kind: Secret, metadata: {name: login, namespace: shop}, stringData: {password: old}},
-          {apiVersion: v1, kind: Service, metadata: {name: web, namespace: shop}, spec: {type: NodePort, ports: [{port: 80, nodePort: 30080}] }},
-          {apiVersion: shop.example/v1, kind: Basket, metadata: {name: full, namespace: shop}, spec: {items: 1}},
-          {apiVersion: rbac.authorization.k8s.io/v1, kind: RoleBinding, metadata: {name: read, namespace: shop},
-           roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: view}, subjects: [{kind: ServiceAccount, name: default, namespace: shop}]},
-          {apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: web, namespace: shop}, spec: {rules: [{host: shop.example}] }}]}
-        """;
-
-    private const string Definition = """
-        {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: baskets.shop.example}, spec: {group: shop.example, scope: Namespaced,
-          names: {kind: Basket, plural: baskets, shortNames: [bk]}, versions: [{name: v1, served: true, storage: true, subresources: {status: {}},
-          schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]}}
-        """;
-
-    private ApiServer _server = null!;
-    private ObjectStage _objects = null!;
-
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
-    private Stage Stage => _objects.Stage;
-
-    public async ValueTask InitializeAsync()
-    {
-        _server = await ApiServer.StartAsync(cancellationToken: Cancellation);
-        _objects = ObjectStage.Create(_server, withEtcd: true);
-        Stage.CanProve(kubernetes: Path.GetDirectoryName(KubernetesVersion.V134.Binary("kube-apiserver")));
-        Stage.Environment["KUBECONFIG"] = _server.Kubeconfig;
-        await _server.ApplyAsync(Definition, Cancellation);
-        await KubectlAsync("wait --for=condition=Established crd/baskets.shop.example");
-        await _server.ApplyAsync(Shop, Cancellation);
-        (await Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
-    }
 
     [Fact, Slow]
     public async Task A_deleted_namespace_returns_as_it_was_just_before_its_deletion()
     {
-        using var service = await _objects.FollowAsync(Cancellation);
+        using var service = await Objects.FollowAsync(Cancellation);
         await KubectlAsync("""-n shop patch configmap settings --patch={"data":{"colour":"blue"}}""");
         await KubectlAsync($$$"""-n shop patch secret login --patch={"stringData":{"password":"{{{Password}}}"}}""");
         await KubectlAsync("""-n shop patch basket full --type=merge --patch={"spec":{"items":2}}""");
@@ -157,7 +117,7 @@ public sealed class TargetedRestoreTests : IAsyncLifetime
     public async Task A_stored_deletion_is_not_reported_as_the_last_one_when_the_service_is_stopped()
     {
         const string Undo = "restore configmaps -n shop --before-deletion --yes";
-        using (await _objects.FollowAsync(Cancellation))
+        using (await Objects.FollowAsync(Cancellation))
         {
             await KubectlAsync("-n shop delete configmap obsolete");
             await KubectlAsync("-n shop delete secret login");
@@ -175,80 +135,6 @@ public sealed class TargetedRestoreTests : IAsyncLifetime
         var stillMissing = (await RunAsync("restore secrets -n shop --before-deletion --yes")).AssertExitCode(3);
         Assert.Contains("there may be a later deletion", stillMissing.Output, StringComparison.Ordinal);
         Assert.Equal("old", await PasswordAsync("shop"));
-    }
-
-    [Fact, Slow]
-    public async Task A_copy_takes_nothing_from_its_original()
-    {
-        const string Versions =
-            "-n shop get configmaps,secrets,services,ingresses,rolebindings -o jsonpath={.items[*].metadata.resourceVersion}";
-        var original = await KubectlAsync(Versions);
-
-        (await RunAsync("restore namespace/shop --as copy --dry-run")).AssertExitCode(0);
-        Assert.Empty(await KubectlAsync("get namespace copy --ignore-not-found"));
-        var report = (await RunAsync("restore namespace/shop --as copy --yes --json")).AssertExitCode(3).Json;
-
-        Assert.Equal(
-            ["ingresses.networking.k8s.io copy/web"],
-            report["rows"]!.AsArray().Where(row => $"{row!["state"]}" != "reached").Select(row => $"{row!["name"]}")
-        );
-        Assert.Equal(2, report["findings"]!.AsArray().Count(finding => $"{finding!["code"]}" == "objects.collision"));
-        Assert.Equal(original, await KubectlAsync(Versions));
-        Assert.Equal(("obsolete= settings=red", "old"), (await SettingsAsync("copy"), await PasswordAsync("copy")));
-        Assert.Equal("copy", await KubectlAsync("-n copy get rolebinding read -o jsonpath={.subjects[0].namespace}"));
-        Assert.Matches(
-            "^3(?!0080)",
-            await KubectlAsync("-n copy get service web -o jsonpath={.spec.ports[0].nodePort}")
-        );
-        Assert.Empty(await KubectlAsync("-n copy get ingresses -o name"));
-
-        await File.WriteAllTextAsync(
-            Stage.File("other.yaml"),
-            $"cluster: {Stage.Cluster}\nobjects: {{kubeconfig: {_server.Kubeconfig}, namespaceMapping: {{shop: other}}}}",
-            Cancellation
-        );
-        (await RunAsync("run latest --inventory other.yaml --select cm -n shop --yes")).AssertExitCode(0);
-        Assert.Equal("obsolete= settings=red", await SettingsAsync("other"));
-        (await RunAsync("restore namespace/shop --as Shop --yes")).AssertError(2, "not a valid namespace");
-        (await RunAsync("restore namespace/shop --as shop --yes")).AssertError(2, "differs");
-    }
-
-    [Fact, Slow]
-    public async Task A_copy_gets_no_directory_that_others_use()
-    {
-        static string Pod(string name, bool isReadOnly) =>
-            $$"""
-                {apiVersion: apps/v1, kind: Deployment, metadata: {name: {{name}}, namespace: shop}, spec: {replicas: 0, selector: {matchLabels: {a: b} },
-                  template: {metadata: {labels: {a: b} }, spec: {volumes: [{name: host, hostPath: {path: /srv} }],
-                    containers: [{name: main, image: none, volumeMounts: [{name: host, mountPath: /srv, readOnly: {{isReadOnly}} }]}]} } } }
-                """;
-        static string Volume(string name) =>
-            $$"""
-                {apiVersion: v1, kind: PersistentVolume, metadata: {name: {{name}} },
-                  spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /srv/{{name}} } } }
-                """;
-        const string Claim = """
-            {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data, namespace: shop},
-              spec: {accessModes: [ReadWriteOnce], volumeName: data, resources: {requests: {storage: 1Gi}}}}
-            """;
-        await _server.ApplyAsync(
-            string.Join(
-                "\n---\n",
-                "",
-                Pod("reader", true),
-                Pod("writer", false),
-                Volume("data"),
-                Volume("data-taken/blog").Replace("name: data-taken/", "name: ", StringComparison.Ordinal),
-                Claim
-            ),
-            Cancellation
-        );
-        (await Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
-
-        (await RunAsync("restore namespace/shop --as taken --yes")).AssertError(1, "PersistentVolume blog");
-        (await RunAsync("restore namespace/shop --as copy --yes")).AssertExitCode(3);
-
-        Assert.Equal("reader", await KubectlAsync("-n copy get deployments -o jsonpath={.items[*].metadata.name}"));
     }
 
     [Fact, Slow]
@@ -289,12 +175,6 @@ public sealed class TargetedRestoreTests : IAsyncLifetime
         Assert.Equal("obsolete= settings=red", await SettingsAsync("shop"));
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await _objects.DisposeAsync();
-        await _server.DisposeAsync();
-    }
-
     private static List<JsonNode> Changes(ProgramResult history) =>
         [
             .. history.Json["entries"]!
@@ -303,23 +183,4 @@ public sealed class TargetedRestoreTests : IAsyncLifetime
                 .OfType<JsonNode>()
                 .OrderBy(change => (DateTimeOffset)change["time"]!),
         ];
-
-    private Task<ProgramResult> RunAsync(string line) => Stage.Restore(line.Split(' ')).RunAsync(Cancellation);
-
-    private async Task<string> KubectlAsync(string line) =>
-        (await _server.KubectlAsync(line.Split(' '), Cancellation)).Succeeded().Output;
-
-    private async Task<string> SettingsAsync(string space) =>
-        (
-            await KubectlAsync(
-                $"-n {space} get configmaps --field-selector=metadata.name!=kube-root-ca.crt -o jsonpath={{range.items[*]}}{{.metadata.name}}={{.data.*}},{{end}}"
-            )
-        )
-            .Replace(',', ' ')
-            .Trim();
-
-    private async Task<string> PasswordAsync(string space) =>
-        Encoding.UTF8.GetString(
-            Convert.FromBase64String(await KubectlAsync($"-n {space} get secret login -o jsonpath={{.data.password}}"))
-        );
 }

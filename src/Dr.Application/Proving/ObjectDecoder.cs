@@ -20,10 +20,10 @@ internal sealed class ObjectDecoder(SandboxCluster cluster, ApiClient client, IR
     public ApiClient Client => client;
 
     /// <summary>Whether the value is already the JSON of its object. That of a built-in type may be of a version that is no longer served.</summary>
-    public static bool IsPlain(EncodedObject item) => item.Value is [(byte)'{', ..] && !item.Name.Type.IsKubernetes;
+    private static bool IsPlain(EncodedObject item) => item.Value is [(byte)'{', ..] && !item.Name.Type.IsKubernetes;
 
     /// <summary>Null if the server has the keys for these values.</summary>
-    public KeyException? FindLock(IEnumerable<EncodedObject> objects) =>
+    private KeyException? FindLock(IEnumerable<EncodedObject> objects) =>
         objects.Select(item => SecretLocks.KeyOf(item.Value)).OfType<string>().Except(keys).ToList() is [_, ..] lacking
             ? EncryptionFile.Lacking(lacking)
             : null;

@@ -97,7 +97,7 @@ internal sealed class SandboxCluster(Sandbox sandbox, string etcd, string apiSer
         };
     }
 
-    private static (string? Etcd, string? ApiServer) ProgramsOf(ProofOptions options, ProgramEnvironment environment)
+    public static (string? Etcd, string? ApiServer) ProgramsOf(ProofOptions options, ProgramEnvironment environment)
     {
         var programs = new ServerPrograms(environment.Variable("PATH"));
         return (

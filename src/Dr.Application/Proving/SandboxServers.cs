@@ -8,7 +8,6 @@ using Dr.Modules.Sources;
 using Dr.Proofs;
 using Dr.Recovery;
 using Dr.Runs;
-using Dr.Sources.Kubernetes;
 
 namespace Dr.Application.Proving;
 
@@ -18,7 +17,7 @@ internal sealed class SandboxServers(Sandbox sandbox, ProofOptions options, Prog
     private readonly ServerPrograms _programs = new(environment.Variable("PATH"));
 
     /// <summary>Null if it is not installed.</summary>
-    public string? ApiServer => _programs.Find(options.FolderOf(KubernetesModule.ProofPrograms), "kube-apiserver");
+    public string? ApiServer => SandboxCluster.ProgramsOf(options, environment).ApiServer;
 
     /// <summary>Null if a required program is missing.</summary>
     public SandboxCluster? Cluster => SandboxCluster.Find(sandbox, options, environment);

@@ -17,6 +17,14 @@ public static class ObjectComparison
     /// <summary>Labels and annotations that may be added; <c>*</c> stands for anything.</summary>
     public static IEnumerable<string> AddedKeys => KnownKeys.All;
 
+    /// <summary>The same for an object as it is served, which is left unchanged.</summary>
+    public static IReadOnlyList<FieldDifference> WithServed(ResourceType type, JsonObject wanted, JsonObject served)
+    {
+        var found = served.DeepClone().AsObject();
+        Selection.Stripping.Strip(type, found);
+        return Between(type, wanted, found);
+    }
+
     /// <param name="type">The object's, as it was captured.</param>
     /// <param name="wanted">As it was written, without owners.</param>
     /// <param name="found">As the cluster has it now, stripped (<see cref="Selection.Stripping"/>).</param>

@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Kubernetes.Comparison;
-using Dr.Sources.Kubernetes.Selection;
 
 namespace Dr.Sources.Kubernetes.Recovery;
 
@@ -153,12 +152,8 @@ internal sealed class ObjectWriter(ApiClient client)
     ) => client.MergeAsync(name, Bytes(patch), new ApiWrite { Subresource = subresource }, cancellationToken);
 
     // For an existing pod or job, servers reject even the captured version, because it lacks the fields that they added.
-    private static bool IsSame(ObjectName name, JsonObject content, JsonObject found)
-    {
-        var stripped = found.DeepClone().AsObject();
-        Stripping.Strip(name.Type, stripped);
-        return ObjectComparison.Between(name.Type, content, stripped).Count == 0;
-    }
+    public static bool IsSame(ObjectName name, JsonObject content, JsonObject found) =>
+        ObjectComparison.WithServed(name.Type, content, found).Count == 0;
 
     private static byte[] Bytes(JsonNode content) => JsonSerializer.SerializeToUtf8Bytes(content, s_deep);
 

@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Planning;
 using Dr.Sources.Kubernetes.Selection;
@@ -82,7 +81,7 @@ internal sealed class SecretWriter(ApiClient client, ObjectsInventory inventory)
                 ? served.ListAt("metadata", "ownerReferences").Any()
                     ? Unowned(name)
                     : null
-                : IsSame(name, secret, created)
+                : ObjectWriter.IsSame(name, secret, created)
                     ? null
                     : new(
                         Severity.Warning,
@@ -102,7 +101,7 @@ internal sealed class SecretWriter(ApiClient client, ObjectsInventory inventory)
             (isMarked || inventory.Existing != ExistingMode.Keep) && (use.IsSelected || !inventory.IsTargeted);
         if (
             IsResolved && use.IsSelected
-                ? IsSame(name, secret, existing)
+                ? ObjectWriter.IsSame(name, secret, existing)
                 : JsonNode.DeepEquals(existing["data"], secret["data"])
         )
         {
@@ -211,10 +210,6 @@ internal sealed class SecretWriter(ApiClient client, ObjectsInventory inventory)
         secret.RemoveWithin("metadata", IsResolved ? [] : ["finalizers", "generateName"]);
         return secret;
     }
-
-    private static bool IsSame(ObjectName name, JsonObject secret, JsonObject found) =>
-        ObjectComparison.Between(name.Type, secret, DecodedObjects.Stripped(name, found.DeepClone().AsObject())).Count
-        == 0;
 
     private static string SubjectOf(ObjectName name) => $"{name.Namespace}/{name.Name}";
 

@@ -15,7 +15,7 @@ namespace Dr.Sources.Kubernetes.Recovery;
 internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, RestoreSetup setup)
 {
     private readonly List<Finding> _notices = [];
-    private TargetSurvey _target = null!;
+    private readonly TargetSurvey _target = new(client, source);
 
     /// <summary>The plan with the objects in it.</summary>
     /// <exception cref="DrException">The selection matches nothing (<see cref="ErrorCode.Usage"/>), or the target is not ready for it.</exception>
@@ -34,7 +34,6 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
         {
             Select = [.. inventory.Select.Select(entry => KubectlNames.Expand(entry, known))],
         };
-        _target = new(client, source);
         inventory = await _target.WithoutPresentAsync(inventory, cancellationToken);
         var decoded = await DecodedObjects.ReadAsync(source, inventory, cancellationToken);
         var selected = await ReadAsync(inventory, decoded, cancellationToken);

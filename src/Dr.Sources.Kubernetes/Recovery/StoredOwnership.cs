@@ -126,13 +126,7 @@ internal sealed class StoredOwnership(
     private bool IsUnchanged(StagedObject one, JsonObject stored, JsonObject live) =>
         one.Name.Type == CoreTypes.Secrets
             ? JsonNode.DeepEquals(stored["data"], live["data"]) || stored.TextAt("type") == SecretWriter.TokenType
-            : ObjectComparison
-                .Between(
-                    one.Name.Type,
-                    staged.Read(one),
-                    DecodedObjects.Stripped(one.Name, live.DeepClone().AsObject())
-                )
-                .Count == 0;
+            : ObjectWriter.IsSame(one.Name, staged.Read(one), live);
 
     /// <returns>The uids of its owners, and whether it has lacked any of them.</returns>
     private async Task<(List<(string Old, string New)> Uids, bool IsLinked)> LinkAsync(

@@ -174,12 +174,7 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source)
     private Finding? Discarded(ObjectName name, JsonObject? stored) =>
         stored is not null
         && Found(name) is { Count: > 0 } live
-        && ObjectComparison.Between(
-            name.Type,
-            DecodedObjects.Stripped(name, stored),
-            DecodedObjects.Stripped(name, live.DeepClone().AsObject())
-        )
-            is [_, ..] differences
+        && ObjectComparison.WithServed(name.Type, DecodedObjects.Stripped(name, stored), live) is [_, ..] differences
             ? new(
                 Severity.Notice,
                 "objects.changes-discarded",
