@@ -12,6 +12,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.OutputCaching;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Dr.Service.Tests.Pages;
@@ -59,13 +61,19 @@ internal sealed class PageFixture : IAsyncDisposable
             .AddSingleton<IJobSchedule>(Schedule)
             .AddSingleton<HoldOperations>()
             .AddWatching()
+            // why: a jump of the clock would time out a poll in the background, and the store would count as hanging
+            .RemoveAll<IHostedService>()
             .AddAlerts(database: null);
         builder.Logging.ClearProviders().AddProvider(new LogLines(Log));
         builder.AddPages(configuration);
         if (!keepsPages)
         {
+            // why: with only a short lifetime, a request can still share the response of one that is just ending
             builder.Services.Configure<OutputCacheOptions>(cache =>
-                cache.DefaultExpirationTimeSpan = TimeSpan.FromTicks(1)
+                cache.AddBasePolicy(
+                    policy => policy.VaryByValue(request => new("request", request.TraceIdentifier)),
+                    excludeDefaultPolicy: true
+                )
             );
         }
 

@@ -40,9 +40,7 @@ public sealed partial class PageTests : IAsyncLifetime
         );
 
         _fixture.Programs.Points.Clock.Advance(TimeSpan.FromHours(2));
-        var late = await ReadAsync("/");
-        Assert.Contains("Not protected.", late, StringComparison.Ordinal);
-        Assert.Contains("Not protected", late, StringComparison.Ordinal);
+        Assert.Contains("Not protected.", await ReadAsync("/"), StringComparison.Ordinal);
     }
 
     [Theory]
