@@ -17,7 +17,7 @@ public static class ObjectComparison
     /// <summary>Labels and annotations that may be added; <c>*</c> stands for anything.</summary>
     public static IEnumerable<string> AddedKeys => KnownKeys.All;
 
-    /// <summary>The same for an object as it is served, which is left unchanged.</summary>
+    /// <summary>Like <see cref="Between"/>, for an object as it is served. That object is left unchanged.</summary>
     public static IReadOnlyList<FieldDifference> WithServed(ResourceType type, JsonObject wanted, JsonObject served)
     {
         var found = served.DeepClone().AsObject();

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using Dr.Application.Configuration;
 using Dr.Errors;
+using Dr.Findings;
+using Dr.Manifests;
 using Dr.Runs;
 using Dr.Service.Alerts;
 using Dr.Service.Pruning;
@@ -8,6 +10,7 @@ using Dr.Service.Watching;
 using Dr.Service.WebServer;
 using Dr.Service.Work;
 using Dr.Testing.CommandLine;
+using Dr.Testing.Points;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.OutputCaching;
@@ -110,6 +113,25 @@ internal sealed class PageFixture : IAsyncDisposable
     {
         var configuration = _host!.Services.GetRequiredService<DrConfiguration>();
         return _host.Services.GetRequiredService<ProtectionTracker>().RefreshAsync(configuration.Clusters[0], default);
+    }
+
+    /// <summary>Polls the store, then requests the page.</summary>
+    public async Task<string> ReadAsync(string path)
+    {
+        await InspectAsync();
+        using var visitor = Visitor();
+        return await visitor.GetStringAsync(path);
+    }
+
+    public async Task<RecoveryPoint> PointAsync(params Finding[] findings)
+    {
+        var source = new BytesSource("etcd", ("etcd/snapshot.db", new byte[1000]));
+        foreach (var finding in findings)
+        {
+            source.Finding(finding);
+        }
+
+        return await Programs.Points.PointAsync(source);
     }
 
     /// <summary>A client with its own cookies that does not follow redirects.</summary>

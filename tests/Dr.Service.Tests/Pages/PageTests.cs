@@ -26,21 +26,21 @@ public sealed partial class PageTests : IAsyncLifetime
     public async Task The_first_line_shows_whether_the_cluster_can_be_restored()
     {
         await _fixture.StartAsync();
-        Assert.Contains("No point of production is proven", await ReadAsync("/"), StringComparison.Ordinal);
+        Assert.Contains("No point of production is proven", await _fixture.ReadAsync("/"), StringComparison.Ordinal);
 
-        var point = await PointAsync();
-        Assert.Contains("Not tested yet.", await ReadAsync("/"), StringComparison.Ordinal);
+        var point = await _fixture.PointAsync();
+        Assert.Contains("Not tested yet.", await _fixture.ReadAsync("/"), StringComparison.Ordinal);
 
         await _fixture.Programs.Points.ProveAsync(point);
         _fixture.Programs.Points.Clock.Advance(TimeSpan.FromHours(29));
         Assert.Contains(
             "production can be restored as it was 29 h ago",
-            await ReadAsync("/"),
+            await _fixture.ReadAsync("/"),
             StringComparison.Ordinal
         );
 
         _fixture.Programs.Points.Clock.Advance(TimeSpan.FromHours(2));
-        Assert.Contains("Not protected.", await ReadAsync("/"), StringComparison.Ordinal);
+        Assert.Contains("Not protected.", await _fixture.ReadAsync("/"), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -50,26 +50,26 @@ public sealed partial class PageTests : IAsyncLifetime
     {
         await _fixture.StartAsync($"login: {{tokenFile: token}}{alerts}");
 
-        Assert.Equal(isSeen, (await ReadAsync("/")).Contains("alerts.no-channel", StringComparison.Ordinal));
+        Assert.Equal(isSeen, (await _fixture.ReadAsync("/")).Contains("alerts.no-channel", StringComparison.Ordinal));
     }
 
     [Fact]
     public async Task An_unreadable_store_is_not_shown_as_healthy()
     {
         await _fixture.StartAsync();
-        await _fixture.Programs.Points.ProveAsync(await PointAsync());
-        Assert.Contains("Yes.", await ReadAsync("/"), StringComparison.Ordinal);
+        await _fixture.Programs.Points.ProveAsync(await _fixture.PointAsync());
+        Assert.Contains("Yes.", await _fixture.ReadAsync("/"), StringComparison.Ordinal);
 
         Directory.Move(_fixture.Programs.PathOf("store"), _fixture.Programs.PathOf("unplugged"));
 
-        Assert.Contains("Unknown.", await ReadAsync("/"), StringComparison.Ordinal);
-        Assert.Contains("cannot be read", await ReadAsync("/clusters/production"), StringComparison.Ordinal);
+        Assert.Contains("Unknown.", await _fixture.ReadAsync("/"), StringComparison.Ordinal);
+        Assert.Contains("cannot be read", await _fixture.ReadAsync("/clusters/production"), StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task A_hanging_store_does_not_block_the_cluster_and_point_pages()
     {
-        var point = await PointAsync();
+        var point = await _fixture.PointAsync();
         await _fixture.StartAsync();
         await new StuckObjects(_fixture.Programs).AddHoldAsync(point);
         using var visitor = _fixture.Visitor();
@@ -97,16 +97,16 @@ public sealed partial class PageTests : IAsyncLifetime
     public async Task A_pause_is_shown_and_the_alert_for_a_forgotten_pause_links_to_it()
     {
         await _fixture.StartAsync();
-        var point = await PointAsync();
+        var point = await _fixture.PointAsync();
         await _fixture.Programs.Points.ProveAsync(point);
-        Assert.Contains("Yes.", await ReadAsync("/"), StringComparison.Ordinal);
+        Assert.Contains("Yes.", await _fixture.ReadAsync("/"), StringComparison.Ordinal);
 
         await _fixture.Schedule.PauseAsync(point.Cluster, "kim", CancellationToken.None);
-        Assert.Contains("Needs attention", await ReadAsync("/"), StringComparison.Ordinal);
+        Assert.Contains("Needs attention", await _fixture.ReadAsync("/"), StringComparison.Ordinal);
         _fixture.Programs.Points.Clock.Advance(TimeSpan.FromHours(31));
 
-        Assert.Contains("Paused by kim since", await ReadAsync("/"), StringComparison.Ordinal);
-        var page = await ReadAsync("/clusters/production");
+        Assert.Contains("Paused by kim since", await _fixture.ReadAsync("/"), StringComparison.Ordinal);
+        var page = await _fixture.ReadAsync("/clusters/production");
         Assert.Contains("Paused by kim since", page, StringComparison.Ordinal);
         Assert.Contains("whether the cluster is paused", page, StringComparison.Ordinal);
         Assert.Contains("<code>dr-service backup production</code>", page, StringComparison.Ordinal);
@@ -115,7 +115,7 @@ public sealed partial class PageTests : IAsyncLifetime
     [Fact]
     public async Task Data_from_a_cluster_is_always_rendered_as_text()
     {
-        var point = await PointAsync(new Finding(Severity.Critical, "etcd.alarm", Evil, Evil, $"`{Evil}`"));
+        var point = await _fixture.PointAsync(new Finding(Severity.Critical, "etcd.alarm", Evil, Evil, $"`{Evil}`"));
         await _fixture.Programs.Points.ProveAsync(point, new Finding(Severity.Critical, "etcd.hash", Evil, Evil, Evil));
         await _fixture.StartAsync();
         var item = new JobItem(point.Cluster, JobKind.Backup, default);
@@ -134,7 +134,7 @@ public sealed partial class PageTests : IAsyncLifetime
 
         foreach (var page in new[] { "/", "/clusters/production", $"/clusters/production/points/{point.Id}", "/work" })
         {
-            var text = await ReadAsync(page);
+            var text = await _fixture.ReadAsync(page);
             Assert.Contains("&lt;script&gt;alert(1)", text, StringComparison.Ordinal);
             Assert.DoesNotContain(Evil, text, StringComparison.Ordinal);
         }
@@ -143,7 +143,9 @@ public sealed partial class PageTests : IAsyncLifetime
     [Fact]
     public async Task No_page_has_a_broken_link()
     {
-        var point = await PointAsync(new Finding(Severity.Warning, "etcd.member-down", "etcd-2", "a member is down"));
+        var point = await _fixture.PointAsync(
+            new Finding(Severity.Warning, "etcd.member-down", "etcd-2", "a member is down")
+        );
         await _fixture.StartAsync();
         using var visitor = _fixture.Visitor();
         var seen = new HashSet<string> { "/" };
@@ -175,76 +177,20 @@ public sealed partial class PageTests : IAsyncLifetime
     {
         await _fixture.StartAsync("database: database");
 
-        Assert.Contains("<a href=\"/queue\">", await ReadAsync("/work"), StringComparison.Ordinal);
+        Assert.Contains("<a href=\"/queue\">", await _fixture.ReadAsync("/work"), StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task A_night_is_remembered_when_its_point_is_removed()
     {
         await _fixture.StartAsync();
-        var point = await PointAsync();
+        var point = await _fixture.PointAsync();
         await _fixture.Programs.Points.ProveAsync(point);
-        await ReadAsync("/");
+        await _fixture.ReadAsync("/");
 
         Directory.Delete(_fixture.Programs.PathOf($"store/dr/production/points/{point.Id}"), recursive: true);
 
-        Assert.Contains("22 Nov: proven, removed since", await ReadAsync("/"), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task Drills_are_read_from_the_store_wherever_they_ran()
-    {
-        var point = await PointAsync();
-        await _fixture.StartAsync();
-        Assert.Contains("No drills yet.", await ReadAsync("/work"), StringComparison.Ordinal);
-
-        await _fixture.Programs.Points.DrillAsync(point);
-
-        foreach (var page in new[] { "/work", "/clusters/production" })
-        {
-            Assert.Contains($"""<b class="good">passed</b>""", await ReadAsync(page), StringComparison.Ordinal);
-            Assert.Contains("in a rehearsal on test", await ReadAsync(page), StringComparison.Ordinal);
-        }
-    }
-
-    [Fact]
-    public async Task Drill_evidence_is_served_as_signed_and_with_scripts_blocked()
-    {
-        await _fixture.StartAsync();
-        await _fixture.Programs.Points.DrillAsync(await PointAsync(), page: Evil);
-        var links = Link().Matches(await ReadAsync("/work")).Select(match => match.Groups[1].Value);
-        var link = Assert.Single(links, address => address.Contains("/drills/", StringComparison.Ordinal));
-        using var visitor = _fixture.Visitor();
-
-        using var evidence = await visitor.GetAsync(link);
-
-        Assert.Equal(Evil, await evidence.Content.ReadAsStringAsync());
-        var policy = evidence.Headers.GetValues("Content-Security-Policy").Single();
-        Assert.StartsWith("sandbox; default-src 'none';", policy, StringComparison.Ordinal);
-        Assert.DoesNotContain("script", policy, StringComparison.Ordinal);
-
-        var file = Directory.GetFiles(_fixture.Programs.PathOf("store/dr/production/drills"), "*.html").Single();
-        await File.WriteAllTextAsync(file, "<h1>Passed</h1>");
-        using var changed = await visitor.GetAsync(link);
-        Assert.Equal(HttpStatusCode.BadGateway, changed.StatusCode);
-    }
-
-    [Fact]
-    public async Task The_restore_time_is_marked_as_data_only_until_a_rehearsal_was_timed()
-    {
-        await _fixture.StartAsync();
-        var point = await PointAsync();
-        await _fixture.Programs.Points.ProveAsync(point);
-        var proven = await ReadAsync("/");
-        Assert.Contains("0 s ago, the data in about 90 s.", proven, StringComparison.Ordinal);
-        const string DataOnly = "data only";
-        Assert.Contains($"{DataOnly}; objective: 1 h", proven, StringComparison.Ordinal);
-
-        await _fixture.Programs.Points.DrillAsync(point);
-
-        var rehearsed = await ReadAsync("/");
-        Assert.Contains("0 s ago, in about 90 s.", rehearsed, StringComparison.Ordinal);
-        Assert.DoesNotContain(DataOnly, rehearsed, StringComparison.Ordinal);
+        Assert.Contains("22 Nov: proven, removed since", await _fixture.ReadAsync("/"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -253,10 +199,10 @@ public sealed partial class PageTests : IAsyncLifetime
         const string Skipped = "objects was not tried: there is no kube-apiserver on this machine";
         await _fixture.StartAsync();
         var finding = new Finding(Severity.Notice, TrialReport.NotCoveredCode, "objects", Skipped);
-        await _fixture.Programs.Points.ProveAsync(await PointAsync(), finding);
+        await _fixture.Programs.Points.ProveAsync(await _fixture.PointAsync(), finding);
 
-        Assert.Contains("Yes.", await ReadAsync("/"), StringComparison.Ordinal);
-        Assert.Contains(Skipped, await ReadAsync("/clusters/production"), StringComparison.Ordinal);
+        Assert.Contains("Yes.", await _fixture.ReadAsync("/"), StringComparison.Ordinal);
+        Assert.Contains(Skipped, await _fixture.ReadAsync("/clusters/production"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -267,7 +213,7 @@ public sealed partial class PageTests : IAsyncLifetime
         var manifest = Directory.GetFiles(frozen, "manifest.json", SearchOption.AllDirectories).Single();
         var facts = Manifest.Parse(await File.ReadAllBytesAsync(manifest), manifest).Sources["etcd"]!.AsObject();
         var points = _fixture.Programs.Points;
-        var small = await PointAsync();
+        var small = await _fixture.PointAsync();
         points.Clock.Advance(TimeSpan.FromDays(1));
         points.Clock.AutoAdvanceAmount = TimeSpan.FromSeconds(1);
         var content = Enumerable.Range(0, 100_000).Select(number => (byte)(number * number / 7)).ToArray();
@@ -277,7 +223,7 @@ public sealed partial class PageTests : IAsyncLifetime
         points.Clock.AutoAdvanceAmount = TimeSpan.Zero;
         await _fixture.StartAsync();
 
-        var page = await ReadAsync("/clusters/production");
+        var page = await _fixture.ReadAsync("/clusters/production");
 
         var (least, most) = (HumanText.Size(small.StoredSize), HumanText.Size(large.StoredSize));
         Assert.Contains($"Size of 2 points, between {least} and {most}", page, StringComparison.Ordinal);
@@ -288,24 +234,6 @@ public sealed partial class PageTests : IAsyncLifetime
         Assert.Contains("<td>leader</td><td>3.5.16</td>", page, StringComparison.Ordinal);
         Assert.Contains("<dt>nothing</dt><dd>a test</dd>", page, StringComparison.Ordinal);
         Assert.Contains("<li>backup of production <time", page, StringComparison.Ordinal);
-    }
-
-    private async Task<string> ReadAsync(string path)
-    {
-        await _fixture.InspectAsync();
-        using var visitor = _fixture.Visitor();
-        return await visitor.GetStringAsync(path);
-    }
-
-    private async Task<RecoveryPoint> PointAsync(params Finding[] findings)
-    {
-        var source = new BytesSource("etcd", ("etcd/snapshot.db", new byte[1000]));
-        foreach (var finding in findings)
-        {
-            source.Finding(finding);
-        }
-
-        return await _fixture.Programs.Points.PointAsync(source);
     }
 
     [GeneratedRegex("(?:href|src)=\"([^\"#]+)")]
