@@ -10,7 +10,7 @@ FOLDER="$DR_ROOT/artifacts/single-file"
 
 is_fresh() {
   [ -x "$FOLDER/dr-restore" ] && [ "$(cat "$FOLDER/.revision" 2>/dev/null)" = "$(revision)" ] &&
-    [ -z "$(find src/Dr.Core src/Dr.Infrastructure src/Dr.Modules src/Dr.Sources.* src/Dr.Application src/Dr.Restore src/Program.props \
+    [ -z "$(find src eng/FindingCodes.targets \
       deploy/hardware docs/reference/schema docs/reference/findings.md eng/single-file.sh Directory.*.props Directory.*.targets -type f -newer "$FOLDER/dr-restore" -print -quit)" ]
 }
 

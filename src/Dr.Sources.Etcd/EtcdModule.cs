@@ -1,3 +1,4 @@
+using Dr.Findings;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
 using Dr.Modules.Browsing;
@@ -30,7 +31,7 @@ public sealed class EtcdModule : ISourceModule
             {
                 Order = 20,
                 ProofPrograms = ProofPrograms,
-                IsLoss = (finding, _) => finding.Code == "etcd.v2-refused",
+                IsLoss = (finding, _) => finding.Code == Codes.Etcd.V2Refused,
                 Sizes =
                 [
                     new(
@@ -59,8 +60,8 @@ public sealed class EtcdModule : ISourceModule
     public IReadOnlyList<(string Prefix, string Page)> Runbooks =>
         [
             ("etcd.", "alerts.md#etcd"),
-            ("etcd.member-down", "one-member-lost.md"),
-            ("etcd.no-quorum", "etcd-quorum-lost.md"),
+            (Codes.Etcd.MemberDown, "one-member-lost.md"),
+            (Codes.Etcd.NoQuorum, "etcd-quorum-lost.md"),
         ];
 
     public IChangeLog Changes { get; } = new EtcdChangeLog();

@@ -1,3 +1,4 @@
+using Dr.Findings;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
@@ -27,7 +28,11 @@ public sealed class KeysModule : ISourceModule
                 UsesHosts = true,
                 // The subject is BUNDLE: PATH. A bundle that the inventory names and the point lacks is refused.
                 IsLoss = (finding, inventory) =>
-                    finding.Code is "keys.missing" or "keys.gone" or "keys.link-outside" or "keys.container-unread"
+                    finding.Code
+                        is Codes.Keys.Missing
+                            or Codes.Keys.Gone
+                            or Codes.Keys.LinkOutside
+                            or Codes.Keys.ContainerUnread
                     && inventory?.Keys?.Bundles.ContainsKey(finding.Subject.Split(':')[0]) != false,
                 SandboxLimit = (
                     "key material is installed only by a restore onto machines, not in a sandbox",

@@ -1,3 +1,4 @@
+using Dr.Findings;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
 using Dr.Modules.Browsing;
@@ -32,10 +33,10 @@ public sealed class KubeadmModule : ISourceModule
 
     public IReadOnlyList<(string Prefix, string Page)> Runbooks =>
         [
-            ("kubeadm.control-plane-skipped", "alerts.md#kubeadm"),
-            ("kubeadm.incomplete", "alerts.md#kubeadm"),
-            ("kubeadm.manual-step", "alerts.md#kubeadm"),
-            ("kubeadm.node-unread", "alerts.md#kubeadm"),
+            (Codes.Kubeadm.ControlPlaneSkipped, "alerts.md#kubeadm"),
+            (Codes.Kubeadm.Incomplete, "alerts.md#kubeadm"),
+            (Codes.Kubeadm.ManualStep, "alerts.md#kubeadm"),
+            (Codes.Kubeadm.NodeUnread, "alerts.md#kubeadm"),
             ("kubeadm.", "kubeadm-cluster-lost.md"),
         ];
 

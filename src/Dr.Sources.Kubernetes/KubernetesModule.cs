@@ -26,7 +26,7 @@ public sealed class KubernetesModule : ISourceModule
 
     private static readonly Finding s_used = new(
         Severity.Warning,
-        "drill.cluster-used",
+        Codes.Drill.ClusterUsed,
         RestoreParts.Objects,
         "most objects already existed in the rehearsal cluster, or may have: this drill did not restore them, so the point is not proven",
         "repeat the drill with a new or emptied cluster, and remove `existing` from `objects` in its inventory"

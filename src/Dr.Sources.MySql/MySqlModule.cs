@@ -1,4 +1,5 @@
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
@@ -50,10 +51,10 @@ public sealed class MySqlModule : ISourceModule
                 UsesOneServer = true,
                 IsLoss = (finding, _) =>
                     finding.Code
-                        is "mysql.replication-filtered"
-                            or "mysql.replication-stopped"
-                            or "mysql.replication-lag"
-                            or "mysql.restore-unfinished",
+                        is Codes.Mysql.ReplicationFiltered
+                            or Codes.Mysql.ReplicationStopped
+                            or Codes.Mysql.ReplicationLag
+                            or Codes.Mysql.RestoreUnfinished,
                 Sizes =
                 [
                     new(

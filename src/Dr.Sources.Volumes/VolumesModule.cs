@@ -131,7 +131,7 @@ public sealed class VolumesModule : ISourceModule
             [
                 new Finding(
                     Severity.Warning,
-                    "volumes.no-restic",
+                    Codes.Volumes.NoRestic,
                     "restic",
                     "the volume data was not opened: restic is not installed on this machine",
                     VolumeTools.InstallHint

@@ -11,12 +11,10 @@ namespace Dr.Architecture.Tests;
 public sealed partial class MessageTests
 {
     private static readonly string s_runbooks = Path.Combine(Solution.Root, "runbooks");
+    private static readonly string s_sources = string.Concat(Solution.SourceFiles("src").Select(File.ReadAllText));
 
     // A file name, and the mark of an omission in a manifest. The lists in tests/released have them as codes.
     private static readonly string[] s_notFindings = ["kubeadm.yaml", "mysql.accounts"];
-
-    // Prefixes whose codes never appear next to a severity.
-    private static readonly string[] s_otherFamilies = ["kit", "preflight", "rehearsal", "schedule", "tools"];
 
     [Fact]
     public void Every_finding_code_links_to_an_existing_page_and_section()
@@ -31,13 +29,11 @@ public sealed partial class MessageTests
     public void The_index_has_a_meaning_and_an_action_for_every_finding_code_and_no_other()
     {
         var indexed = FindingIndex.Entries.Select(entry => entry.Code).ToList();
-        var emitted = Codes().Except(s_notFindings).ToList();
 
-        Assert.Empty(emitted.Except(indexed).Select(code => $"add {code} to {FindingIndex.Page}"));
-        Assert.Empty(indexed.Except(emitted).Select(code => $"no source has {code}"));
         Assert.Empty(FindingIndex.Entries.Where(entry => entry.Meaning.Length == 0 || entry.Action.Length == 0));
         Assert.Equal(
-            emitted
+            Codes()
+                .Except(s_notFindings)
                 .OrderBy(code => code.Split('.')[0], StringComparer.Ordinal)
                 .ThenBy(code => code, StringComparer.Ordinal),
             indexed
@@ -49,13 +45,21 @@ public sealed partial class MessageTests
     }
 
     [Fact]
+    public void No_finding_code_is_a_literal()
+    {
+        var prefixes = FindingIndex.Entries.Select(entry => entry.Prefix).ToHashSet();
+        var literals =
+            from Match literal in Literal().Matches(s_sources)
+            where prefixes.Contains(literal.Groups[2].Value) || literal.Groups["severity"].Success
+            select literal.Groups[1].Value;
+
+        Assert.Equal(s_notFindings, literals.Distinct().Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
     public void Every_critical_code_has_a_page_of_its_own()
     {
-        var codes = Solution
-            .SourceFiles("src")
-            .SelectMany(file => CriticalCode().Matches(File.ReadAllText(file)))
-            .Select(match => match.Groups[1].Value)
-            .ToList();
+        var codes = CriticalCode().Matches(s_sources).Select(CodeOf).ToList();
 
         Assert.True(codes.Count > 30, "the sources were not read");
         Assert.Empty(codes.Where(code => RunbookPage.Of(code) == RunbookPage.Tree));
@@ -91,25 +95,16 @@ public sealed partial class MessageTests
         Assert.Equal(logged, documented);
     }
 
-    // Many codes are in constants and tables. They are recognized by a prefix that also appears elsewhere next to a severity.
-    internal static List<string> Codes()
-    {
-        var sources = string.Concat(Solution.SourceFiles("src").Select(File.ReadAllText));
-        var families = Family()
-            .Matches(sources)
-            .Select(match => match.Groups[1].Value)
-            .Concat(s_otherFamilies)
-            .ToHashSet();
-        var codes = Code()
-            .Matches(sources)
-            .Where(match => families.Contains(match.Groups[2].Value))
-            .Select(match => match.Groups[1].Value)
-            .Union(JobCodes())
-            .ToList();
+    /// <summary>The codes that the sources use.</summary>
+    internal static List<string> Codes() =>
+        [.. Constant().Matches(s_sources).Select(CodeOf).Union(JobCodes()), .. s_notFindings];
 
-        Assert.True(codes.Count > 200, "the sources were not read");
-        return codes;
-    }
+    private static string CodeOf(Match constant) =>
+        (string)
+            typeof(Findings.Codes)
+                .GetNestedType(constant.Groups[1].Value)!
+                .GetField(constant.Groups[2].Value)!
+                .GetRawConstantValue()!;
 
     // JobAlerts builds these from the kind of the job.
     private static IEnumerable<string> JobCodes() =>
@@ -131,14 +126,14 @@ public sealed partial class MessageTests
     private static string Word(LogLevel level) =>
         level == LogLevel.Information ? "info" : level.ToString().ToLowerInvariant();
 
-    [GeneratedRegex(@"Severity\.\w+,\s*""([a-z-]+)\.")]
-    private static partial Regex Family();
-
     // Excludes file and unit names, which have the same form.
-    [GeneratedRegex(@"""(([a-z-]+)\.(?!(?:css|db|json|key|md|service)"")[a-z0-9-]+)""")]
-    private static partial Regex Code();
+    [GeneratedRegex(@"(?<severity>Severity\.\w+,\s*)?""(([a-z-]+)\.(?!(?:css|db|json|key|md|service)"")[a-z0-9-]+)""")]
+    private static partial Regex Literal();
 
-    [GeneratedRegex(@"Severity\.Critical,\s*""([a-z-]+\.[a-z-]+)""")]
+    [GeneratedRegex(@"\bCodes\.(\w+)\.(\w+)")]
+    private static partial Regex Constant();
+
+    [GeneratedRegex(@"Severity\.Critical,\s*Codes\.(\w+)\.(\w+)")]
     private static partial Regex CriticalCode();
 
     // One without any word after it is only spoken of.

@@ -41,7 +41,7 @@ public sealed partial class SharedCodeTests
     )]
     private static partial Regex Source();
 
-    /// <summary>Comments, and strings of several words.</summary>
-    [GeneratedRegex(@"//.*|""(?=[^""\n]*\w \w+ \w)(\\.|[^""\\\n])*""")]
+    /// <summary>Comments, finding codes, and strings of several words.</summary>
+    [GeneratedRegex(@"//.*|Codes\.\w+|""(?=[^""\n]*\w \w+ \w)(\\.|[^""\\\n])*""")]
     private static partial Regex Prose();
 }

@@ -117,7 +117,7 @@ public sealed class OtherMachinesTests(SharedLab labs)
                 1,
                 "node4 of this rehearsal is not isolated from the real cluster: it reaches ",
                 $"{Lab.Address("node1")}:6443",
-                $"--accept {Acceptance.SourceReachable}"
+                $"--accept {"rehearsal.source-reachable"}"
             );
             Assert.Empty(await machines.LeftBehindAsync(Cancellation));
         }

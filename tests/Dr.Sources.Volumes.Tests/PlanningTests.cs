@@ -71,7 +71,7 @@ public sealed class PlanningTests
 
         var plan = ClaimTargets.Plan(new() { KeepsFiles = keepsFiles }, [(claim, Snapshot("a", "old"))], null!, []);
 
-        Assert.Equal((ClaimTargets.KeptCode, expected), (Assert.Single(plan.Skipped).Code, plan.Skipped[0].Severity));
+        Assert.Equal(("volumes.kept", expected), (Assert.Single(plan.Skipped).Code, plan.Skipped[0].Severity));
     }
 
     [Theory]

@@ -30,7 +30,7 @@ public sealed class PointBrowser(RestoreSource.FromPoint source, IReadOnlyList<I
                         .GapsOf(point)
                         .Select(gap => new Finding(
                             Severity.Warning,
-                            ObjectsFacts.UnlistedCode,
+                            Codes.Objects.TypeUnlisted,
                             gap,
                             "cannot be listed at a moment"
                         ))

@@ -102,7 +102,7 @@ public sealed class InstallationCheck(
                     [
                         new Finding(
                             Severity.Warning,
-                            ToolsFetch.NotStoredCode,
+                            Codes.Tools.NotStored,
                             name,
                             $"the programs in the store cannot be used: {failure.Message}",
                             "run `dr-service tools fetch`"
@@ -154,7 +154,7 @@ public sealed class InstallationCheck(
         catch (DrException exception) when (exception.Code != ErrorCode.Cancelled)
         {
             var message = $"the copy '{copy.Name}' cannot be used: {exception.Message}";
-            _list.Find([new Finding(Severity.Warning, CopyReport.FailedCode, copy.Name, message, exception.Hint)]);
+            _list.Find([new Finding(Severity.Warning, Codes.Copy.Failed, copy.Name, message, exception.Hint)]);
         }
     }
 
@@ -220,7 +220,7 @@ public sealed class InstallationCheck(
     private static Finding Unopened(ClusterName cluster, string why, string hint) =>
         new(
             Severity.Notice,
-            "keys.not-opened-here",
+            Codes.Keys.NotOpenedHere,
             cluster.ToString(),
             $"this machine does not verify or prove its points, and therefore does not prune them: {why}",
             hint
@@ -230,7 +230,7 @@ public sealed class InstallationCheck(
     private static Finding OpenedHereAlone(ClusterName cluster, string what) =>
         new(
             Severity.Notice,
-            "keys.opened-here-alone",
+            Codes.Keys.OpenedHereAlone,
             cluster.ToString(),
             $"every identity that opens its {what} is on this machine: if the machine is lost and there is no copy elsewhere, all {what} are lost with it",
             $"keep a copy elsewhere, or create another identity on another machine with `dr-service keygen --identity-only` and add its recipient to the existing ones"
@@ -247,7 +247,7 @@ public sealed class InstallationCheck(
         catch (KeyException exception)
         {
             var message = $"nothing can be verified, proven or pruned here: {exception.Message}";
-            return [new Finding(Severity.Warning, "keys.untrusted", "signing", message, exception.Hint)];
+            return [new Finding(Severity.Warning, Codes.Keys.Untrusted, "signing", message, exception.Hint)];
         }
     }
 

@@ -23,7 +23,7 @@ internal static partial class OwnCertificates
         where end > now && end - now < NoticeOf(certificate)
         select new Finding(
             Severity.Warning,
-            "keys.expiring",
+            Codes.Keys.Expiring,
             own.Path,
             $"the certificate of {certificate.Subject} in {own.Path} expires at {end:u}, and backups will fail after that",
             "replace it and its key with renewed ones, then run `systemctl restart dr-service`"

@@ -11,8 +11,6 @@ namespace Dr.Application.Configuration;
 /// <summary>Looks for points that were deleted or overwritten, and that a versioned bucket still has.</summary>
 public static class HiddenPointsCheck
 {
-    public const string Code = "store.points-hidden";
-
     /// <param name="isWanted">Selects the points to look for.</param>
     /// <param name="newestOnly">Ignore the points that are older than the newest visible one.</param>
     /// <returns>Null if there are none, or if the store cannot have any.</returns>
@@ -54,7 +52,7 @@ public static class HiddenPointsCheck
                     is { } hidden
                 ? new Finding(
                     accepted > hidden.IntactAt ? Severity.Notice : Severity.Critical,
-                    Code,
+                    Codes.Store.PointsHidden,
                     $"{cluster}",
                     $"delete markers or newer versions hide {HumanText.Count(hidden.Ids.Count, "point")} in {bucket.Description}; the newest is {hidden.Ids[0]}",
                     $"read the bucket as it was before: add `--store-as-of {RestoreMoment.Text(hidden.IntactAt)}` to the command"
@@ -70,7 +68,7 @@ public static class HiddenPointsCheck
                 ? null
                 : new Finding(
                     Severity.Notice,
-                    "store.versions-unread",
+                    Codes.Store.VersionsUnread,
                     $"{cluster}",
                     $"this account cannot check whether delete markers hide points in {bucket.Description}",
                     "grant it s3:ListBucketVersions and s3:GetObjectVersion, as deploy/s3/restorer.json does"

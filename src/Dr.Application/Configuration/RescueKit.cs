@@ -15,7 +15,6 @@ public sealed class RescueKit
 {
     public const string Name = "rescue-kit.tar";
     public const string Variable = "DR_KIT";
-    public const string IncompleteCode = "kit.incomplete";
 
     internal const string IdentitiesEntry = "keys/recovery.age";
     internal const string AuthorityEntry = "keys/store-ca.pem";
@@ -95,7 +94,7 @@ public sealed class RescueKit
                 is [var newest, ..] closed
             ? new Finding(
                 Severity.Warning,
-                IncompleteCode,
+                Codes.Kit.Incomplete,
                 file,
                 $"cannot open {HumanText.Count(closed.Count, "point")} of {newest.Cluster}, the newest of which is {newest.Id}",
                 "find the kit or the identity of that time, and add it with `dr-service kit --from FILE`"

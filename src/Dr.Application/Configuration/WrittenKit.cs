@@ -56,7 +56,7 @@ public sealed record WrittenKit(
                 Find(configuration) is { } kit && kit.FindLacking(configuration, cluster, variable) is [_, ..] lacking
                 ? new Finding(
                     Severity.Warning,
-                    "kit.outdated",
+                    Codes.Kit.Outdated,
                     $"{cluster.Name}",
                     $"the rescue kit of {HumanText.Time(kit.WrittenAt)} lacks {string.Join("; ", lacking)}",
                     "fetch the kit from the safe, write it again with `dr-service kit --to FILE`, and replace its copies"

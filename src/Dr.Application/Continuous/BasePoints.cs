@@ -1,5 +1,6 @@
 using Dr.Catalogs;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Manifests;
 using Dr.Modules.Topology;
 using Dr.Recovery;
@@ -63,7 +64,7 @@ internal sealed class BasePoints(CatalogListing listing, RestoreMoment moment)
         where good.Source == replay.Key
         select new RestoreItem(replay.Key, "deleted data").AtBest(
             ItemState.NotRestored,
-            $"the changes include a loss that point {passed.Point.Id} has reported ({LastGoodState.Code}); if it was not intended, restore {good.Point}, or a moment before the loss"
+            $"the changes include a loss that point {passed.Point.Id} has reported ({Codes.Point.Shrunk}); if it was not intended, restore {good.Point}, or a moment before the loss"
         );
 
     /// <summary>The error for a moment that cannot be restored, with the nearest ones that can.</summary>

@@ -132,7 +132,7 @@ public sealed class DrillRun : IDisposable
         {
             return new Finding(
                 Severity.Warning,
-                "copy.drill-not-recorded",
+                Codes.Copy.DrillNotRecorded,
                 _configuration.StoreName,
                 $"the drill's report is in the copy only: {exception.Message}",
                 $"run `dr-service copy {_cluster.Name} --from {_configuration.StoreName}` once the primary store works"
@@ -170,7 +170,7 @@ public sealed class DrillRun : IDisposable
             [
                 new Finding(
                     Severity.Notice,
-                    "copy.drilled",
+                    Codes.Copy.Drilled,
                     _configuration.StoreName,
                     $"the point was read from the copy '{_configuration.StoreName}', {_points.Reader.Description}"
                 ),
@@ -209,7 +209,7 @@ public sealed class DrillRun : IDisposable
 
     // Only a warning: the cluster has missed just a rehearsal, which is not worth paging the on-call engineer at night.
     private static Finding BrokeOff(RecoveryPoint point, DrException exception) =>
-        new(Severity.Warning, "drill.failed", $"{point.Id}", exception.Message, exception.Hint);
+        new(Severity.Warning, Codes.Drill.Failed, $"{point.Id}", exception.Message, exception.Hint);
 
     // Without this, the evidence of a partial point would look like that of a complete one.
     private static LeftOut Gap(string source) =>

@@ -24,9 +24,6 @@ internal sealed class ChangesProof(
     IProgress<RunEvent> progress
 )
 {
-    public const string DamagedCode = "continuous.damaged";
-    private const string DiffersCode = "continuous.differs";
-
     private readonly IReadOnlyList<ISourceModule> _modules = SourceModules.Of(environment);
 
     /// <summary>What the last proof of a later point has found wrong with the changes of a source after that point.</summary>
@@ -40,7 +37,9 @@ internal sealed class ChangesProof(
                     ?.Findings
                 ?? []
             )
-            .FirstOrDefault(finding => finding.Code is DamagedCode or DiffersCode && finding.Subject == source);
+            .FirstOrDefault(finding =>
+                finding.Code is Codes.Continuous.Damaged or Codes.Continuous.Differs && finding.Subject == source
+            );
 
     /// <returns>Null if no source of the cluster has segments.</returns>
     public async Task<ChangesReport?> RunAsync(RecoveryPoint point, CancellationToken cancellationToken)
@@ -142,7 +141,7 @@ internal sealed class ChangesProof(
                 [
                     .. differences.Select(text => new Finding(
                         Severity.Critical,
-                        DiffersCode,
+                        Codes.Continuous.Differs,
                         module.Name,
                         $"after the changes since {earlier.Id}, {text}",
                         Hint
@@ -151,7 +150,7 @@ internal sealed class ChangesProof(
                         IsDamage = true,
                         Unsealed = new Finding(
                             Severity.Critical,
-                            DiffersCode,
+                            Codes.Continuous.Differs,
                             module.Name,
                             $"{earlier.Id} with the stored changes of {module.Name} differs from {later.Id}",
                             Hint
@@ -165,7 +164,7 @@ internal sealed class ChangesProof(
             [
                 new Finding(
                     Severity.Critical,
-                    DamagedCode,
+                    Codes.Continuous.Damaged,
                     module.Name,
                     exception.Message,
                     $"{exception.Hint}; find what changes the store, then take a new point with `dr-service backup {later.Cluster}`"
@@ -238,7 +237,7 @@ internal sealed class ChangesProof(
     private static Finding NotProven(Severity severity, ISourceModule module, string why, string hint) =>
         new(
             severity,
-            "continuous.not-proven",
+            Codes.Continuous.NotProven,
             module.Name,
             $"the changes since the previous point were not proven: {why}",
             hint

@@ -61,7 +61,7 @@ internal sealed class ObjectMatches
             // The stored state was restored. Another version may render it differently, which is not worth a warning every night.
             var differ = new Finding(
                 isSame ? Severity.Warning : Severity.Notice,
-                "proof.objects-differ",
+                Codes.Proof.ObjectsDiffer,
                 HumanText.Count(different, "object"),
                 "the restored cluster has the listed revision, but serves content that differs from the export",
                 isSame
@@ -75,7 +75,7 @@ internal sealed class ObjectMatches
     private static Finding Missing(string message, long count) =>
         new(
             Severity.Critical,
-            "proof.objects-missing",
+            Codes.Proof.ObjectsMissing,
             HumanText.Count(count, "object"),
             message,
             "check that clusters[].objects and clusters[].etcd refer to the same cluster"

@@ -71,7 +71,7 @@ internal sealed class ObjectSandbox(Func<Task<Sandbox>> open, ClusterOptions opt
             [
                 new(
                     Severity.Warning,
-                    "objects.older-sandbox",
+                    Codes.Objects.OlderSandbox,
                     RestoreParts.Objects,
                     $"were read by kube-apiserver {client.Capabilities.Text}, which drops the fields that the cluster's {facts!.ServerVersion} has added",
                     SandboxApiServer.Hint

@@ -28,10 +28,13 @@ internal sealed class ObjectsOnlyTrial(
     private const string Drill =
         "`dr-restore drill latest --inventory FILE` restores them into the cluster that FILE names under objects";
 
-    private const string RedactedCode = "objects.redacted";
-
     // An empty cluster has no Secrets, webhook backends or disks. None of that changes how an object is restored.
-    private static readonly string[] s_expected = ["objects.secret-missing", "objects.parked", ClaimCheck.EmptyCode];
+    private static readonly string[] s_expected =
+    [
+        Codes.Objects.SecretMissing,
+        Codes.Objects.Parked,
+        Codes.Objects.ClaimEmpty,
+    ];
 
     /// <exception cref="IntegrityException">An object differs from what was captured, or cannot be read.</exception>
     public async Task<ObjectsReport> TryAsync(RestoreSource.FromPoint source, CancellationToken cancellationToken)
@@ -125,7 +128,7 @@ internal sealed class ObjectsOnlyTrial(
     /// <summary>Reports restored objects with a value that was redacted at capture and exists nowhere else in the point. Pure.</summary>
     internal static IReadOnlyList<Finding> Redacted(IReadOnlyList<Finding> findings)
     {
-        var count = findings.Count(finding => finding.Code == RedactedCode);
+        var count = findings.Count(finding => finding.Code == Codes.Objects.Redacted);
         return count == 0
             ? []
             :
@@ -133,7 +136,7 @@ internal sealed class ObjectsOnlyTrial(
                 // Without their names, because the proof is stored unencrypted.
                 new Finding(
                     Severity.Warning,
-                    RedactedCode,
+                    Codes.Objects.Redacted,
                     HumanText.Count(count, "object"),
                     "restored with REDACTED-BY-DR in place of a value that was removed at capture: anything that reads it will fail",
                     "move such values into Secrets, or set objects.leaks of this cluster to report"
@@ -145,7 +148,7 @@ internal sealed class ObjectsOnlyTrial(
     private static Finding NotRestored(string why, string hint) =>
         new(
             Severity.Warning,
-            TrialReport.NotCoveredCode,
+            Codes.Proof.NotCovered,
             RestoreParts.Objects,
             $"objects were read and not restored: {why}",
             hint

@@ -3,6 +3,7 @@ using Dr.Application.Continuous;
 using Dr.Capture;
 using Dr.Catalogs;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.FileSystem;
 using Dr.Infrastructure.Hosts;
@@ -31,9 +32,9 @@ public sealed class PointSandbox(DrConfiguration configuration, ClusterOptions c
     // What makes a table in the sandbox differ from the one that was captured.
     private static readonly string[] s_doubts =
     [
-        "mysql.change-not-exact",
-        "mysql.clause-skipped",
-        "mysql.definition-differs",
+        Codes.Mysql.ChangeNotExact,
+        Codes.Mysql.ClauseSkipped,
+        Codes.Mysql.DefinitionDiffers,
     ];
 
     private readonly ServerPrograms _programs = new(environment.Variable("PATH"));

@@ -107,7 +107,7 @@ internal sealed class RecordedKeyspace(PointReader reader, string scratch, IProg
     private static Finding Unknown() =>
         new(
             Severity.Notice,
-            "proof.keyspace-untold",
+            Codes.Proof.KeyspaceUntold,
             RestoreParts.Etcd,
             "the snapshot no longer has the revision at which the members' hashes were recorded, so it was not compared with them"
         );
@@ -115,7 +115,7 @@ internal sealed class RecordedKeyspace(PointReader reader, string scratch, IProg
     private static Finding Damage(string message) =>
         new(
             Severity.Critical,
-            "proof.keyspace-differs",
+            Codes.Proof.KeyspaceDiffers,
             RestoreParts.Etcd,
             message,
             "do not rely on this point; take a new backup, and run `dr-service check` to see the state of the members"

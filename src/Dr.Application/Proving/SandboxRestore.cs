@@ -16,10 +16,8 @@ internal sealed class SandboxRestore(Sandbox sandbox, ProgramEnvironment environ
 {
     private static readonly TimeSpan s_ready = TimeSpan.FromMinutes(5);
 
-    private const string ClauseSkipped = "mysql.clause-skipped";
-
     // Unlike the cluster's own server, a new one has no named time zones, one location for all tables, and no keys.
-    private static readonly string[] s_ofTheSandbox = ["mysql.event-missing", ClauseSkipped];
+    private static readonly string[] s_ofTheSandbox = [Codes.Mysql.EventMissing, Codes.Mysql.ClauseSkipped];
 
     /// <summary>Whether the report keeps the findings that the sandbox itself causes, because its data is used further.</summary>
     public bool KeepsAllFindings { get; init; }
@@ -36,7 +34,7 @@ internal sealed class SandboxRestore(Sandbox sandbox, ProgramEnvironment environ
         var setup = new RestoreSetup(sandbox.PathOf("runs"), environment.Clock, environment.Random, progress)
         {
             ReadyWithin = s_ready,
-            Accepted = Acceptance.Codes,
+            Accepted = Acceptance.Acceptable,
         };
         var restore = new ClusterRestore(setup, SourceModules.Of(environment));
         var plan = await restore.PlanAsync(inventory, source, [], cancellationToken);
@@ -51,14 +49,14 @@ internal sealed class SandboxRestore(Sandbox sandbox, ProgramEnvironment environ
     {
         // If a clause was skipped when a table was created, its definition differs too.
         var changed = findings
-            .Where(finding => finding.Code == ClauseSkipped)
+            .Where(finding => finding.Code == Codes.Mysql.ClauseSkipped)
             .Select(finding => finding.Subject)
             .ToHashSet();
         return
         [
             .. findings
                 .Where(finding => !s_ofTheSandbox.Contains(finding.Code))
-                .Where(finding => finding.Code != "mysql.definition-differs" || !changed.Contains(finding.Subject))
+                .Where(finding => finding.Code != Codes.Mysql.DefinitionDiffers || !changed.Contains(finding.Subject))
                 .Select(InSandbox),
         ];
     }
@@ -70,7 +68,7 @@ internal sealed class SandboxRestore(Sandbox sandbox, ProgramEnvironment environ
         var resume = finding.Hint.Contains($"run {Resume}", StringComparison.Ordinal) ? $"run {Resume}" : Resume;
         var at = finding.Hint.IndexOf(resume, StringComparison.Ordinal);
         var hint =
-            finding.Code == "etcd.v2-lost" ? SandboxMembers.V2Hint
+            finding.Code == Codes.Etcd.V2Lost ? SandboxMembers.V2Hint
             : at >= 0 ? $"{finding.Hint[..at]}prove the point again"
             : finding.Hint;
         return finding with { Hint = hint };

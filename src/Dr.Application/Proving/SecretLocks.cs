@@ -43,7 +43,7 @@ internal sealed class SecretLocks
         {
             yield return new Finding(
                 Severity.Warning,
-                "proof.secrets-locked",
+                Codes.Proof.SecretsLocked,
                 RestoreParts.Etcd,
                 $"the Secrets in the snapshot are encrypted, and the point holds no EncryptionConfiguration with the keys that they need ({string.Join(", ", Keys)}): without it they are lost",
                 "add the file that the API servers read (`--encryption-provider-config`) to a bundle under clusters[].keys in dr.yaml; if it is kept elsewhere, declare it under clusters[].keys.escrow with `what: EncryptionConfiguration`"
@@ -55,7 +55,7 @@ internal sealed class SecretLocks
         {
             yield return new Finding(
                 Severity.Warning,
-                "proof.secrets-locked",
+                Codes.Proof.SecretsLocked,
                 RestoreParts.Etcd,
                 "the Secrets in the snapshot are encrypted with a KMS key, which no point holds: if the KMS is lost too, they cannot be decrypted",
                 "make sure that the KMS, or a copy of its key, survives the loss of this site, and declare it under clusters[].keys.escrow in dr.yaml, with the word `KMS` in `what`"

@@ -145,7 +145,7 @@ internal sealed class ServedObjects(ApiClient client, TimeProvider clock)
     private static Finding Unserved(IReadOnlyList<string> types, string version) =>
         new(
             Severity.Notice,
-            "proof.types-unserved",
+            Codes.Proof.TypesUnserved,
             types.Count == 1 ? types[0] : $"{types.Count} types",
             $"kube-apiserver {version} of the sandbox does not serve these types, so they were not checked: {string.Join(", ", types)}",
             "use the cluster's version of kube-apiserver"
@@ -155,7 +155,7 @@ internal sealed class ServedObjects(ApiClient client, TimeProvider clock)
     {
         var unread = new Finding(
             Severity.Notice,
-            "proof.types-unread",
+            Codes.Proof.TypesUnread,
             _unread.Count == 1 ? _unread.Keys.First() : $"{_unread.Count} types",
             $"the sandbox's API server cannot read these, so they were not compared: {string.Join(", ", _unread.Keys)}",
             "they need the cluster's conversion webhook or encryption key; run a drill on rehearsal machines to test them"

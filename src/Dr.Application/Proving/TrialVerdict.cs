@@ -110,7 +110,7 @@ public static class TrialVerdict
             [
                 new Finding(
                     Severity.Critical,
-                    "point.damaged",
+                    Codes.Point.Damaged,
                     $"{id}",
                     exception.Message,
                     // A step's hint says how to resume its run, which does not help here.
@@ -194,7 +194,7 @@ public static class TrialVerdict
     private static Finding Empty(string part) =>
         new(
             Severity.Warning,
-            "proof.empty",
+            Codes.Proof.Empty,
             part,
             $"{part} was empty when the point was captured: there was nothing to compare, so the point is not proven",
             $"check that clusters[].{part} in dr.yaml names the right server and that it was not emptied; `dr-restore list` shows older points"

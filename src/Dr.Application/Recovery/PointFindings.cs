@@ -15,7 +15,7 @@ internal static class PointFindings
     /// <summary>Why a newer point was not chosen. A resume names its point, so the plan must keep this.</summary>
     public static IEnumerable<Finding> OfChoice(RestoreSource source) =>
         source is RestoreSource.FromPoint { Choice: { } note } chosen
-            ? [new(Severity.Notice, "point.passed-over", $"{chosen.Point.Id}", note)]
+            ? [new(Severity.Notice, Codes.Point.PassedOver, $"{chosen.Point.Id}", note)]
             : [];
 
     /// <summary>The warnings of the capture. One stays a warning if the restored data lacks something; the others become a notice for each code.</summary>
@@ -49,7 +49,7 @@ internal static class PointFindings
 
     private static bool IsLoss(Finding finding, PartCatalog catalog, RestorePlan? plan)
     {
-        var isOfSource = finding.Code is LastGoodState.Code or SourceFailure.Code;
+        var isOfSource = finding.Code is Codes.Point.Shrunk or Codes.Point.SourceMissing;
         var part = isOfSource ? finding.Subject : finding.Code.Split('.')[0];
         // The items also have the parts that were asked for and that the point lacks.
         return plan?.Items.Any(item => item.Part == part) != false
@@ -68,7 +68,7 @@ internal static class PointFindings
             finding.Code,
             finding.Subject,
             $"at the backup: {finding.Message}",
-            finding.Code == LastGoodState.Code
+            finding.Code == Codes.Point.Shrunk
             && point.Shrunk.FirstOrDefault(state => state.Source == finding.Subject) is { } good
                 ? $"if that loss was not intended, restore {good.Source} from its last good point, {good.Point}"
                 : OtherPoints

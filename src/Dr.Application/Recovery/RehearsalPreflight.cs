@@ -22,7 +22,7 @@ internal sealed class RehearsalPreflight(HostSet hosts, RestoreSource? source)
 {
     private static readonly Finding s_unknown = new(
         Severity.Critical,
-        Acceptance.SourceReachable,
+        Codes.Rehearsal.SourceReachable,
         Acceptance.WholeRehearsal,
         "the addresses of the real cluster are unknown, so Dr cannot check that this rehearsal is isolated from it",
         "list its members in etcd.oldEndpoints of the inventory; a preflight can also read them from `--point`"
@@ -121,7 +121,7 @@ internal sealed class RehearsalPreflight(HostSet hosts, RestoreSource? source)
     private static Finding Same(string target) =>
         new(
             Severity.Critical,
-            Acceptance.TargetIsSource,
+            Codes.Rehearsal.TargetIsSource,
             target,
             $"{target} is a real server, or has the address of one, and this rehearsal would write into it",
             "set objects.kubeconfig or mysql.host in the inventory to a server of the rehearsal; if the clusters only share the address of one Rancher, accept this finding"

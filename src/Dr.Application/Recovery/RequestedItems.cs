@@ -106,7 +106,7 @@ internal static class RequestedItems
         where plan.Parts.Contains(newer.Key)
         select new Finding(
             Severity.Notice,
-            "continuous.newer-changes",
+            Codes.Continuous.NewerChanges,
             newer.Key,
             $"the store has changes up to {RestoreMoment.Text(newer.Value)}, which this run does not restore",
             "to include them, restore `latest` with `--at now`"

@@ -60,7 +60,7 @@ internal static class SourceReach
     private static Finding Reaches(IHost host, string what) =>
         new(
             Severity.Critical,
-            Acceptance.SourceReachable,
+            Codes.Rehearsal.SourceReachable,
             host.Name,
             $"{host.Name} of this rehearsal is not isolated from the real cluster: {what}",
             "block the traffic between the two networks"

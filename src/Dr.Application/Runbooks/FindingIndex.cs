@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Dr.Application.Runbooks;
 
-/// <summary>The manual's index of finding codes. The page is embedded at build time, so it needs no installed documentation.</summary>
+/// <summary>The page that declares the finding codes. The build embeds it, and generates <see cref="Findings.Codes"/> from it.</summary>
 public static partial class FindingIndex
 {
     /// <summary>The page's path in the repository and in a release.</summary>

@@ -1,4 +1,5 @@
 using Dr.Application.Configuration;
+using Dr.Findings;
 
 namespace Dr.Application.Runbooks;
 
@@ -19,12 +20,12 @@ public static class RunbookPage
         ("drill.", "drill.md"),
         ("kit.", "alerts.md#keys-and-certificates"),
         ("point.", "alerts.md#a-point-did-not-pass"),
-        ("point.archived", "alerts.md#the-store"),
-        ("point.not-locked", "alerts.md#the-store"),
-        ("point.shrunk", "alerts.md#a-point-is-much-smaller"),
+        (Codes.Point.Archived, "alerts.md#the-store"),
+        (Codes.Point.NotLocked, "alerts.md#the-store"),
+        (Codes.Point.Shrunk, "alerts.md#a-point-is-much-smaller"),
         ("proof.", "alerts.md#a-point-did-not-pass"),
         ("protection.", "alerts.md#an-objective-is-missed"),
-        ("protection.suspect", "alerts.md#a-point-did-not-pass"),
+        (Codes.Protection.Suspect, "alerts.md#a-point-did-not-pass"),
         ("prune.", "alerts.md#work-failed"),
         ("rehearsal.", "drill.md"),
         ("run.", "whole-cluster-lost.md"),

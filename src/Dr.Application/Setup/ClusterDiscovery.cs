@@ -1,4 +1,5 @@
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.KubernetesApi;
@@ -110,7 +111,7 @@ internal sealed class ClusterDiscovery(ApiClient api, SshAccess ssh, IRandomSour
             [
                 .. found.NotDiscovered,
                 .. reading
-                    .Findings.Where(finding => finding.Code is RebuildLimits.Code or "kubeadm.node-unread")
+                    .Findings.Where(finding => finding.Code is Codes.Kubeadm.ManualStep or Codes.Kubeadm.NodeUnread)
                     .Select(finding => $"{finding.Subject}: {finding.Message}; {finding.Hint}."),
             ],
         };

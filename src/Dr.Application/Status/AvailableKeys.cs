@@ -53,14 +53,14 @@ public sealed record AvailableKeys(IReadOnlySet<string>? Recipients, string? Kit
         Kit is not null
             ? new(
                 Severity.Critical,
-                RescueKit.IncompleteCode,
+                Codes.Kit.Incomplete,
                 Kit,
                 $"cannot open {what}",
                 "the keys have changed since this kit was written; use a newer kit, or write it again with `dr-service kit --to FILE`"
             )
             : new(
                 Severity.Warning,
-                "keys.not-opened-here",
+                Codes.Keys.NotOpenedHere,
                 $"{cluster}",
                 $"no identity on this machine opens {what}",
                 "add the identity under identities in dr.yaml, or take a new backup"

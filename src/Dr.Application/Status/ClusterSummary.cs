@@ -99,7 +99,13 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
                 Copies = [.. copies.Select(WithoutLag)],
                 Findings =
                 [
-                    new(Severity.Critical, "protection.unknown", $"{cluster.Name}", exception.Message, exception.Hint),
+                    new(
+                        Severity.Critical,
+                        Codes.Protection.Unknown,
+                        $"{cluster.Name}",
+                        exception.Message,
+                        exception.Hint
+                    ),
                 ],
             };
         }
@@ -120,9 +126,9 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
             [
                 new Finding(
                     Severity.Warning,
-                    copy.Problem is null ? "copy.lag"
-                        : copy.Differs ? CopyReport.DiffersCode
-                        : CopyReport.FailedCode,
+                    copy.Problem is null ? Codes.Copy.Lag
+                        : copy.Differs ? Codes.Copy.Differs
+                        : Codes.Copy.Failed,
                     copy.Name,
                     copy.Describe(),
                     $"run `dr-service copy --to {copy.Name}` to see what happens"

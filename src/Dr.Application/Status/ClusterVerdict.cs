@@ -14,9 +14,6 @@ public sealed record ClusterVerdict(
     IReadOnlyList<Finding> Findings
 )
 {
-    public const string LagCode = "continuous.lag";
-    public const string GapCode = "continuous.gap";
-
     /// <param name="seen">The store, with what <see cref="RestoreReach"/> adds.</param>
     /// <param name="continuous">Null if changes are not to be stored.</param>
     /// <param name="warnings">About the copies and the service. They never make a cluster unprotected.</param>
@@ -54,7 +51,7 @@ public sealed record ClusterVerdict(
     public static Finding Gap(SegmentHeader last) =>
         new(
             Severity.Warning,
-            GapCode,
+            Codes.Continuous.Gap,
             last.Source,
             $"{last.Source} cannot be restored to moments between {HumanText.Time(last.Until > SegmentHeader.UnknownTime ? last.Until : last.Chain.Time)} and the next point: {last.Gap}",
             "Dr takes a new point by itself; `dr-restore list` shows what is covered"
@@ -64,7 +61,7 @@ public sealed record ClusterVerdict(
     public static Finding Lag(string source, DateTimeOffset since, string? cause) =>
         new(
             Severity.Warning,
-            LagCode,
+            Codes.Continuous.Lag,
             source,
             $"no change of {source} has been stored since {HumanText.Time(since)}{(cause is null ? "" : $": {cause}")}",
             "check that dr-service is running, then run `dr-service check`"

@@ -67,7 +67,7 @@ public sealed class RestoreReach(DrConfiguration configuration, ClusterOptions c
             findings.Add(
                 new Finding(
                     Severity.Warning,
-                    ClusterProtection.PartialCode,
+                    Codes.Protection.Partial,
                     $"{cluster.Name}",
                     $"dr.yaml has {string.Join(", ", lacking)}, which the newest point, {newest.Point.Id}, does not hold",
                     $"run `dr-service backup {cluster.Name}`"
@@ -138,7 +138,7 @@ public sealed class RestoreReach(DrConfiguration configuration, ClusterOptions c
         where reach is { Last.Gap: null, Obstacle.NeedsIdentity: false }
         select new Finding(
             Severity.Warning,
-            ChangesProof.DamagedCode,
+            Codes.Continuous.Damaged,
             source,
             $"the changes of {source} after the newest proven point, {proven.Id}, cannot be restored: {reach.Obstacle!.Reason}",
             $"run `dr-service prove {cluster.Name}`; until then, restore `latest` instead of `latest-proven`"
@@ -221,7 +221,7 @@ public sealed class RestoreReach(DrConfiguration configuration, ClusterOptions c
             ),
             { Obstacle: { } obstacle } => new Finding(
                 Severity.Warning,
-                ChangesProof.DamagedCode,
+                Codes.Continuous.Damaged,
                 reached.Source,
                 $"{reached.Source} cannot be restored beyond {end}: {obstacle.Reason}",
                 $"{(obstacle.MayNeedTrust ? "if the signing key was replaced, use a newer rescue kit or add it to signing.trusted; otherwise " : "")}take a new point with `dr-service backup {cluster.Name}`; until then, restore {(reached.FromChanges ? $"with `--at {end}`" : $"point {reached.Point} without --at")}"

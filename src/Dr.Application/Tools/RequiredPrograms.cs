@@ -21,9 +21,6 @@ public sealed partial class RequiredPrograms(
     ProgramEnvironment environment
 )
 {
-    public const string MissingCode = "tools.missing";
-    public const string OutdatedCode = "tools.outdated";
-
     private const string Fetch = "run `dr-service tools fetch`";
 
     private readonly ServerPrograms _programs = new(environment.Variable("PATH"));
@@ -44,7 +41,7 @@ public sealed partial class RequiredPrograms(
         select program.Path is null
             ? new Finding(
                 program.IsRequired ? Severity.Warning : Severity.Notice,
-                MissingCode,
+                Codes.Tools.Missing,
                 program.Name,
                 program.IsRequired
                     ? "is not on this machine, so no point can be proven here"
@@ -53,7 +50,7 @@ public sealed partial class RequiredPrograms(
             )
             : new Finding(
                 Severity.Warning,
-                OutdatedCode,
+                Codes.Tools.Outdated,
                 program.Name,
                 $"is version {program.Version} here, but the cluster has {live}, so proofs may fail",
                 $"{Fetch}, or replace {program.Path}"

@@ -21,9 +21,6 @@ namespace Dr.Application.Tools;
 /// </summary>
 public sealed class ToolsFetch(DrConfiguration configuration, ClusterOptions cluster, ProgramEnvironment environment)
 {
-    public const string NotFetchedCode = "tools.not-fetched";
-    public const string NotStoredCode = "tools.not-stored";
-
     private readonly List<Finding> _findings = [];
 
     /// <returns>What was not fetched or stored.</returns>
@@ -99,7 +96,7 @@ public sealed class ToolsFetch(DrConfiguration configuration, ClusterOptions clu
                 _findings.Add(
                     new Finding(
                         Severity.Warning,
-                        NotStoredCode,
+                        Codes.Tools.NotStored,
                         name,
                         $"other machines cannot take the programs from this store: {exception.Message}",
                         exception.Hint
@@ -190,7 +187,7 @@ public sealed class ToolsFetch(DrConfiguration configuration, ClusterOptions clu
         _findings.Add(
             new Finding(
                 Severity.Warning,
-                NotFetchedCode,
+                Codes.Tools.NotFetched,
                 server,
                 first?.Message
                     ?? (

@@ -52,7 +52,7 @@ internal static class RegistryComparison
     public static Finding NotInSnapshot(IReadOnlyList<string> types) =>
         new(
             Severity.Warning,
-            "objects.not-in-snapshot",
+            Codes.Objects.NotInSnapshot,
             types.Count == 1 ? types[0] : $"{types.Count} types",
             $"the etcd snapshot has no key below /registry for these exported types, so they were not compared: {string.Join(", ", types)}",
             "with another --etcd-prefix nothing is missing; with --etcd-servers-overrides only the export holds them; otherwise check that clusters[].etcd is this cluster's"
@@ -61,7 +61,7 @@ internal static class RegistryComparison
     private static Finding Differs(ObjectTypeFacts type, long stored) =>
         new(
             Severity.Critical,
-            "objects.count-differs",
+            Codes.Objects.CountDiffers,
             type.Type,
             $"{type.Listed} were listed at revision {type.ResourceVersion}, but the etcd snapshot of the point has {stored} at that revision",
             "restore this type from the etcd snapshot; check that the API server and clusters[].etcd belong to the same cluster"
@@ -74,7 +74,7 @@ internal static class RegistryComparison
     private static Finding Unknown(List<string> types, bool isAll) =>
         new(
             isAll ? Severity.Warning : Severity.Notice,
-            "objects.count-untold",
+            Codes.Objects.CountUntold,
             types.Count == 1 ? types[0] : $"{types.Count} types",
             $"the etcd snapshot of the point does not cover the revisions at which these types were listed: {string.Join(", ", types)}",
             isAll

@@ -147,7 +147,7 @@ public sealed class BackupRun(
             [
                 new Finding(
                     Severity.Warning,
-                    "clock.behind",
+                    Codes.Clock.Behind,
                     id.ToString(),
                     $"this machine's clock says {startedAt:u}, but a recent point is dated later",
                     "check the clock; the id was adjusted so that this point still sorts as the latest"

@@ -31,7 +31,7 @@ internal static class LostRecipients
         where have.Count > 0 && have.Count < had.Count
         select new Finding(
             Severity.Warning,
-            "keys.recipient-gone",
+            Codes.Keys.RecipientGone,
             part.Setting,
             $"{string.Join(" and ", had.Except(have))} could open {most!.Id}, and cannot open {part.What}",
             $"if the recipient was removed by mistake, add it to {part.Setting} in dr.yaml again"

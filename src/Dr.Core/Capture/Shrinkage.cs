@@ -92,7 +92,7 @@ public static class Shrinkage
     private static Finding Lost(ClusterName cluster, LastGoodState good, string loss) =>
         new(
             Severity.Warning,
-            LastGoodState.Code,
+            Codes.Point.Shrunk,
             good.Source,
             loss,
             $"Dr keeps {good.Point} until {good.Source} is back; if the change is intended, run `dr-service backup {cluster} --accept {good.Source}`"

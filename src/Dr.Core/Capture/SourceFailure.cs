@@ -7,8 +7,6 @@ namespace Dr.Capture;
 /// <summary>A source that could not be captured. The point is committed without it.</summary>
 public sealed record SourceFailure(string Source, Exception Cause)
 {
-    public const string Code = "point.source-missing";
-
     /// <summary>Whether the other sources can still be captured. They cannot if the store failed.</summary>
     internal static bool IsOfSource(Exception exception) =>
         !exception.Causes().Any(cause => cause is StoreException or IntegrityException { IsStoreFault: true });
@@ -19,7 +17,7 @@ public sealed record SourceFailure(string Source, Exception Cause)
         var isDamage = Cause is DrException { Code: ErrorCode.Damaged };
         var finding = new Finding(
             isDamage ? Severity.Critical : Severity.Warning,
-            Code,
+            Codes.Point.SourceMissing,
             Source,
             $"is not in this point: {Cause.Message}",
             hint

@@ -32,7 +32,7 @@ public sealed class UnfinishedPutsSweep(IObjectStore store, string prefix)
     private Finding Unswept(DrException exception) =>
         new(
             Severity.Notice,
-            "store.unfinished-puts",
+            Codes.Store.UnfinishedPuts,
             store.Description,
             $"cannot remove unfinished uploads that killed runs may have left: {exception.Message}",
             "allow this role to list and abort unfinished uploads, or add a lifecycle rule to the bucket"

@@ -6,8 +6,6 @@ namespace Dr.Catalogs;
 /// <summary>Finds objects that a lifecycle rule has moved to a storage class from which they cannot be read at once.</summary>
 public static class ArchivedObjects
 {
-    public const string Code = "point.archived";
-
     // Every object that was retrieved costs a request, and a repository has thousands.
     private const int MaxProbes = 20;
 
@@ -63,7 +61,7 @@ public static class ArchivedObjects
         {
             yield return new Finding(
                 Severity.Warning,
-                Code,
+                Codes.Point.Archived,
                 $"{id}",
                 $"{id} is archived{(older.Count > 0 ? $", with {older.Count} older" : "")}: objects such as {key} cannot be read until they are retrieved, which can take hours",
                 "retrieve them with `aws s3api restore-object` (docs/guides/buckets.md), and exclude Dr's prefix from the bucket's lifecycle rule"

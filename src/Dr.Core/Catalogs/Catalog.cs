@@ -240,7 +240,7 @@ public sealed class Catalog(
             return await HasManifestAsync(id, cancellationToken)
                 ? new PointReading(
                     null,
-                    new Finding(Severity.Critical, "point.unreadable", $"{id}", exception.Message, exception.Hint),
+                    new Finding(Severity.Critical, Codes.Point.Unreadable, $"{id}", exception.Message, exception.Hint),
                     exception as StoreException
                 )
                 : new PointReading(null, null, null);
@@ -271,7 +271,7 @@ public sealed class Catalog(
     private static Finding InDoubt(RecoveryPointId id, StoreException refusal) =>
         new(
             Severity.Warning,
-            "point.unread",
+            Codes.Point.Unread,
             $"{id}",
             $"the store did not return a proof of {id}, so its state may be better or worse than shown: {refusal.Message}",
             refusal.Hint

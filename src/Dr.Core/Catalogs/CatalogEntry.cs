@@ -96,5 +96,5 @@ public sealed record CatalogEntry(RecoveryPoint Point, PointState OwnState, IRea
 
     private static bool HasOpenedAll(Proof proof) =>
         proof is { Level: ProofLevel.Opened, Passed: true }
-        && proof.Findings.All(finding => finding.Code != Verifier.NotOpenedCode);
+        && proof.Findings.All(finding => finding.Code != Codes.Point.NotOpened);
 }

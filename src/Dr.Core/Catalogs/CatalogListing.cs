@@ -48,7 +48,7 @@ public sealed record CatalogListing(
     internal static Finding ManifestLost(RecoveryPointId id) =>
         new(
             Severity.Critical,
-            "point.manifest-lost",
+            Codes.Point.ManifestLost,
             id.ToString(),
             $"the artifacts of {id} exist but its manifest is missing: something other than Dr removed it",
             "restore manifest.json and its signature from an older version in the bucket or from a copy of the store, or remove the folder manually"

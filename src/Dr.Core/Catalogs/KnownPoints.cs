@@ -17,8 +17,8 @@ public sealed class KnownPoints(
     string? copy = null
 )
 {
-    public const string Code = "store.points-vanished";
-    public const string CopyCode = "copy.points-vanished";
+    public const string Code = Codes.Store.PointsVanished;
+    public const string CopyCode = Codes.Copy.PointsVanished;
 
     /// <summary>The value of <c>--accept</c>, followed by <c>:NAME</c> for a copy.</summary>
     public const string AcceptName = "store";

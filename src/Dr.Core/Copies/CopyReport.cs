@@ -9,10 +9,6 @@ namespace Dr.Copies;
 /// <summary>What one run copied, and what it refused to copy.</summary>
 public sealed record CopyReport
 {
-    public const string DamagedCode = "copy.damaged";
-    public const string DiffersCode = "copy.differs";
-    public const string FailedCode = "copy.failed";
-
     /// <summary>The points that were committed in the target, newest first.</summary>
     public IReadOnlyList<RecoveryPointId> Points { get; init; } = [];
 
@@ -45,7 +41,7 @@ public sealed record CopyReport
                     ? Differs(subject, damage.Message, damage.Hint)
                     : new Finding(
                         Severity.Warning,
-                        DamagedCode,
+                        Codes.Copy.Damaged,
                         subject,
                         $"not copied: {damage.Message}",
                         "find out what changed the original, then take a new backup"
@@ -100,5 +96,5 @@ public sealed record CopyReport
     }
 
     internal static Finding Differs(string subject, string message, string hint) =>
-        new(Severity.Warning, DiffersCode, subject, message, hint) { IsDamage = true };
+        new(Severity.Warning, Codes.Copy.Differs, subject, message, hint) { IsDamage = true };
 }

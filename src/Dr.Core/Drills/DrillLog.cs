@@ -68,7 +68,7 @@ public sealed class DrillLog(StoreLayout layout, IReadOnlyList<TrustedKey> trust
     private Finding Unreadable(DrException exception) =>
         new(
             Severity.Warning,
-            "drill.unreadable",
+            Codes.Drill.Unreadable,
             $"{layout.Cluster}",
             $"the report of a drill is not used: {exception.Message}",
             exception is StoreException

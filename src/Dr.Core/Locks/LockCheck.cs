@@ -62,7 +62,7 @@ public sealed class LockCheck(
             [
                 new Finding(
                     Severity.Notice,
-                    "point.locks-unread",
+                    Codes.Point.LocksUnread,
                     $"{point.Id}",
                     $"its locks were not checked: {exception.Message}",
                     "grant this account s3:GetObjectRetention"
@@ -74,7 +74,7 @@ public sealed class LockCheck(
     private static Finding NotLocked(RecoveryPoint point, DateTimeOffset until, ObjectKey key, DateTimeOffset? end) =>
         new(
             Severity.Warning,
-            PointLocks.Code,
+            Codes.Point.NotLocked,
             $"{point.Id}",
             $"{point.Id} should be locked until {until:u}, but needs {key}, which is {(end is null ? "not locked" : $"locked only until {end:u}")}",
             "take a new backup, which locks what it needs; see docs/guides/buckets.md"

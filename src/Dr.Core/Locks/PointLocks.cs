@@ -18,8 +18,6 @@ public sealed class PointLocks(
     TimeProvider clock
 )
 {
-    public const string Code = "point.not-locked";
-
     private const int AtOnce = 8;
     private const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
 
@@ -60,7 +58,7 @@ public sealed class PointLocks(
         {
             return new Finding(
                 Severity.Warning,
-                Code,
+                Codes.Point.NotLocked,
                 $"{manifest.Id}",
                 $"data of {manifest.Id} can be deleted before its lock ends: {exception.Message}",
                 exception.Hint

@@ -1,10 +1,8 @@
+using Dr.Findings;
+
 namespace Dr.Manifests;
 
 /// <summary>The earlier point with which the next backup compares a source.</summary>
 /// <param name="Count">How many keys, objects, rows or files it had; null if the source counts none.</param>
 /// <param name="IsLost">False if the source has only failed since.</param>
-public sealed record LastGoodState(string Source, RecoveryPointId Point, long? Count, bool IsLost)
-{
-    /// <summary>The code of the finding for a source whose content is lost.</summary>
-    public const string Code = "point.shrunk";
-}
+public sealed record LastGoodState(string Source, RecoveryPointId Point, long? Count, bool IsLost) { }

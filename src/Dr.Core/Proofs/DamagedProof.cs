@@ -15,8 +15,6 @@ public sealed record DamagedProof(
     bool MayHaveFailed
 )
 {
-    public const string Code = "point.proof-damaged";
-
     /// <summary>Whether it counts as a failure that no later check has replaced.</summary>
     public bool IsOpen(IEnumerable<Proof> valid) =>
         MayHaveFailed && !valid.Any(proof => proof.At > At && PointStates.Covers(proof.Level, Level));
@@ -31,14 +29,14 @@ public sealed record DamagedProof(
         return IsOpen(valid)
             ? new Finding(
                 Severity.Warning,
-                Code,
+                Codes.Point.ProofDamaged,
                 $"{point.Id}",
                 $"{what}; it counts as a failed check",
                 $"repeat the check: `{again}`"
             )
             : new Finding(
                 IsMissing ? Severity.Notice : Severity.Warning,
-                Code,
+                Codes.Point.ProofDamaged,
                 $"{point.Id}",
                 $"{what}; the state of the point does not depend on it",
                 "check signing.trusted in dr.yaml and the health of the store, then delete the proof and its signature"

@@ -5,9 +5,6 @@ namespace Dr.Proofs;
 /// <summary>What the proofs of a cluster have found about each of its databases. Pure.</summary>
 public sealed class DatabaseHistory
 {
-    /// <summary>The code of the finding for a database that failed its check. Its subject is the database.</summary>
-    public const string DamagedCode = "proof.database-damaged";
-
     private readonly List<Proof> _proofs;
     private readonly ILookup<string, (Proof Proof, ProofRow Row)> _rows;
 
@@ -35,7 +32,7 @@ public sealed class DatabaseHistory
         from database in Current
         where database.Failure is not null
         from finding in ResultsOf(database.Name).First().Proof.Findings
-        where finding.Code == DamagedCode && finding.Subject == database.Name
+        where finding.Code == Codes.Proof.DatabaseDamaged && finding.Subject == database.Name
         select finding;
 
     /// <param name="database">A row with <see cref="ProofRow.Database"/>.</param>

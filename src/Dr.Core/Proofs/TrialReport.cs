@@ -9,9 +9,6 @@ namespace Dr.Proofs;
 /// <summary>The result of a test restore of a point.</summary>
 public sealed record TrialReport
 {
-    /// <summary>The code of the finding for a part that was not tested.</summary>
-    public const string NotCoveredCode = "proof.not-covered";
-
     /// <summary>True if all data of the point was tested and matches the capture, false if it differs, null if that is unknown.</summary>
     public required bool? Passed { get; init; }
 

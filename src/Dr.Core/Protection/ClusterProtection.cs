@@ -9,11 +9,6 @@ namespace Dr.Protection;
 /// <remarks>It does not account for running jobs or for nights on which nothing was due.</remarks>
 public sealed record ClusterProtection
 {
-    internal const string NoneCode = "protection.none";
-
-    /// <summary>The code of the finding for data that the newest point lacks.</summary>
-    public const string PartialCode = "protection.partial";
-
     private ClusterProtection(ClusterName cluster, CatalogListing listing, Objective objective, DateTimeOffset at) =>
         (Cluster, Listing, Objective, At) = (cluster, listing, objective, at);
 
@@ -110,7 +105,7 @@ public sealed record ClusterProtection
             Findings =
             [
                 .. Findings.Select(finding =>
-                    finding.Code == NoneCode && copy is not null
+                    finding.Code == Codes.Protection.None && copy is not null
                         ? finding with
                         {
                             Hint =

@@ -52,7 +52,7 @@ internal static class OfflineIdentities
     private static Finding Unproven(ClusterProtection seen, string message) =>
         new(
             Severity.Warning,
-            "keys.unproven",
+            Codes.Keys.Unproven,
             seen.Cluster.ToString(),
             message,
             $"fetch the offline identities, list only them under identities in a dr.yaml on another machine, and run `dr-restore verify latest --cluster {seen.Cluster} --depth opened --record` there"

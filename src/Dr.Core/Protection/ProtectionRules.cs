@@ -30,7 +30,7 @@ internal static class ProtectionRules
     private static Finding Nothing(ClusterProtection seen) =>
         new(
             Severity.Critical,
-            ClusterProtection.NoneCode,
+            Codes.Protection.None,
             seen.Cluster.ToString(),
             $"cluster {seen.Cluster} has no recovery point",
             $"run `dr-service backup {seen.Cluster}` and check its output"
@@ -53,7 +53,7 @@ internal static class ProtectionRules
             : $"no point was proven in {Hours(age)}";
         yield return new Finding(
             Severity.Critical,
-            "protection.rpo-missed",
+            Codes.Protection.RpoMissed,
             seen.Cluster.ToString(),
             $"{text}; the objective is at most {Hours(seen.Objective.RecoveryPoint)}",
             isCaptureLate || seen.OldestSource?.Source is not null
@@ -68,7 +68,7 @@ internal static class ProtectionRules
         {
             yield return new Finding(
                 Severity.Warning,
-                "protection.rto-missed",
+                Codes.Protection.RtoMissed,
                 seen.Cluster.ToString(),
                 $"a restore is expected to take {Hours(predicted)}; the objective is at most {Hours(seen.Objective.RecoveryTime)}",
                 "find the longest step in the report of the last drill"
@@ -83,7 +83,7 @@ internal static class ProtectionRules
         {
             yield return new Finding(
                 Severity.Critical,
-                "protection.suspect",
+                Codes.Protection.Suspect,
                 newest.Point.Id.ToString(),
                 $"the newest point did not pass its last check: {newest.WhySuspect()}",
                 $"for details, run `dr-restore verify {newest.Point.Id} --cluster {seen.Cluster} --depth opened`"
@@ -94,13 +94,13 @@ internal static class ProtectionRules
         {
             var causes = newest
                 .Point.Manifest.Findings.Where(finding =>
-                    finding.Code == SourceFailure.Code || PointGaps.IncompleteSource(finding) is not null
+                    finding.Code == Codes.Point.SourceMissing || PointGaps.IncompleteSource(finding) is not null
                 )
                 .DistinctBy(finding => PointGaps.IncompleteSource(finding) ?? finding.Subject)
                 .ToList();
             yield return new Finding(
                 Severity.Warning,
-                ClusterProtection.PartialCode,
+                Codes.Protection.Partial,
                 seen.Cluster.ToString(),
                 $"the newest point, {newest.Point.Id}, is {gaps}; {string.Join("; ", causes.Select(cause => $"{cause.Subject} {cause.Message}"))}",
                 causes.FirstOrDefault()?.Hint ?? ""
@@ -111,7 +111,7 @@ internal static class ProtectionRules
         {
             yield return new Finding(
                 Severity.Warning,
-                "protection.degraded",
+                Codes.Protection.Degraded,
                 newest.Point.Id.ToString(),
                 "the newest point was captured with warnings",
                 $"`dr-restore show {newest.Point.Id} --cluster {seen.Cluster}` lists them"
@@ -126,7 +126,7 @@ internal static class ProtectionRules
             .Where(entry => entry.State == PointState.Suspect)
             .Select(entry => new Finding(
                 Severity.Warning,
-                "point.damaged",
+                Codes.Point.Damaged,
                 entry.Point.Id.ToString(),
                 $"{entry.Point.Id} did not pass its last check: {entry.WhySuspect()}",
                 $"for details, run `dr-restore verify {entry.Point.Id} --cluster {seen.Cluster} --depth opened`"
@@ -136,7 +136,7 @@ internal static class ProtectionRules
     private static IEnumerable<Finding> LastProof(ClusterProtection seen) =>
         seen.NewestProven?.Proofs.Where(proof => proof is { Level: ProofLevel.Proven, Passed: true })
             .MaxBy(proof => proof.At)
-            ?.Findings.Where(finding => finding.IsDegrading && finding.Code != DatabaseHistory.DamagedCode)
+            ?.Findings.Where(finding => finding.IsDegrading && finding.Code != Codes.Proof.DatabaseDamaged)
         ?? [];
 
     private static IEnumerable<Finding> Unchecked(ClusterProtection seen)
@@ -146,7 +146,7 @@ internal static class ProtectionRules
         {
             yield return new Finding(
                 Severity.Warning,
-                "protection.unchecked",
+                Codes.Protection.Unchecked,
                 seen.Cluster.ToString(),
                 "its points are not verified or proven, and therefore not pruned: this machine has no identity that opens them, and no other machine checks them",
                 "add one under identities in dr.yaml, or run dr-service with one on another machine"

@@ -95,7 +95,7 @@ internal sealed class PointRemoval(IObjectStore store, StoreLayout layout)
     private static Finding Refused(RecoveryPointId id, string state) =>
         new(
             Severity.Warning,
-            "prune.refused",
+            Codes.Prune.Refused,
             id.ToString(),
             $"the store refused to delete objects of {id}: {state}",
             "make sure that the credentials may delete objects and their versions, and that the objects are not locked"

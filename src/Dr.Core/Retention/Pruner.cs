@@ -157,7 +157,7 @@ public sealed class Pruner(
     private Finding SpaceStays() =>
         new(
             Severity.Notice,
-            "prune.versions-stay",
+            Codes.Prune.VersionsStay,
             store.Description,
             "the bucket keeps deleted objects as old versions, so a prune frees no space by itself",
             "make sure that a lifecycle rule of the bucket removes old versions after a few days"

@@ -117,7 +117,7 @@ public static class RetentionPlanner
             facts.Points.Any(other => other.Id > point.Id && other.State == PointState.Proven)
                 ? Severity.Warning
                 : Severity.Critical,
-            "point.damaged",
+            Codes.Point.Damaged,
             point.Id.ToString(),
             $"objects of {point.Id} are gone: {point.LostSize} bytes that its manifest lists are not in the store",
             $"find out what deletes objects there; `dr-restore verify {point.Id} --cluster {cluster}` lists the missing ones"

@@ -75,7 +75,7 @@ public sealed class SegmentRetention(
                 findings.Add(
                     new Finding(
                         Severity.Warning,
-                        "continuous.not-pruned",
+                        Codes.Continuous.NotPruned,
                         chain.Source,
                         $"expired segments were not removed: {exception.Message}",
                         exception.Hint

@@ -18,9 +18,6 @@ public sealed class Verifier(
     IProgress<RunEvent> progress
 )
 {
-    /// <summary>Code of the finding that names a bundle of keys which none of the identities opens.</summary>
-    internal const string NotOpenedCode = "point.not-opened";
-
     public async Task<VerificationReport> VerifyAsync(
         RecoveryPoint point,
         VerificationDepth depth,
@@ -127,14 +124,14 @@ public sealed class Verifier(
     private static Finding NotOpened(ArtifactEntry entry) =>
         new(
             Severity.Notice,
-            NotOpenedCode,
+            Codes.Point.NotOpened,
             entry.Name.ToString(),
             $"{entry.Name} is stored as recorded and was not opened: it is sealed to recipients of its own",
             "once a quarter, fetch an offline identity of the keys and open the point with it, on a machine other than the service's: docs/guides/back-up-keys.md"
         );
 
     private static Finding Damaged(ArtifactEntry entry, IntegrityException exception) =>
-        new(Severity.Critical, "point.damaged", entry.Name.ToString(), exception.Message, exception.Hint)
+        new(Severity.Critical, Codes.Point.Damaged, entry.Name.ToString(), exception.Message, exception.Hint)
         {
             IsDamage = true,
         };

@@ -21,7 +21,7 @@ public sealed class KeyRules(DateTimeOffset now, TimeSpan expiry)
     private static IEnumerable<Finding> Missing(BundleFacts bundle) =>
         bundle.Missing.Select(path => new Finding(
             Severity.Warning,
-            "keys.missing",
+            Codes.Keys.Missing,
             $"{bundle.Name}: {path}",
             $"{path} on {bundle.Host} does not exist or is not visible to the account, so it is missing from the bundle {bundle.Name}",
             "restore it, or give the account access, for example with ssh.sudo: true; remove the path from dr.yaml only if it is no longer needed"
@@ -32,7 +32,7 @@ public sealed class KeyRules(DateTimeOffset now, TimeSpan expiry)
             .Certificates.Where(certificate => certificate.NotAfter - now < expiry)
             .Select(certificate => new Finding(
                 Severity.Warning,
-                certificate.NotAfter < now ? "keys.expired" : "keys.expiring",
+                certificate.NotAfter < now ? Codes.Keys.Expired : Codes.Keys.Expiring,
                 $"{bundle.Name}: {file.Path}",
                 certificate.NotAfter < now
                     ? $"the certificate of {certificate.Subject} on {bundle.Host} has been invalid since {certificate.NotAfter:u}"
@@ -55,7 +55,7 @@ public sealed class KeyRules(DateTimeOffset now, TimeSpan expiry)
             .Where(file => keys.TryGetValue(Stem(file.Path), out var key) && key.PublicKey != file.PublicKey)
             .Select(file => new Finding(
                 Severity.Warning,
-                "keys.not-a-pair",
+                Codes.Keys.NotAPair,
                 $"{bundle.Name}: {file.Path}",
                 $"{file.Path} and {keys[Stem(file.Path)].Path} on {bundle.Host} do not match: a server cannot start with them",
                 "check which of the two is left over from an earlier renewal"
@@ -75,7 +75,7 @@ public sealed class KeyRules(DateTimeOffset now, TimeSpan expiry)
             .Where(pair => pair.Before.PublicKey != pair.File.PublicKey)
             .Select(pair => new Finding(
                 Severity.Notice,
-                "keys.changed",
+                Codes.Keys.Changed,
                 $"{bundle.Name}: {pair.File.Path}",
                 $"{pair.File.Path} on {bundle.Host} has a different key than in the previous point",
                 "nothing to do if it was renewed; older points hold the older one"
@@ -99,7 +99,7 @@ public sealed class KeyRules(DateTimeOffset now, TimeSpan expiry)
             [
                 new Finding(
                     Severity.Warning,
-                    "keys.escrow-unproven",
+                    Codes.Keys.EscrowUnproven,
                     escrow.What,
                     $"{escrow.What} is kept elsewhere and {why}",
                     "fetch it, use it once, and record the date under keys.escrow in dr.yaml"

@@ -11,7 +11,7 @@ public static class UnprotectedKeys
     public static Finding Finding { get; } =
         new(
             Severity.Warning,
-            "keys.none",
+            Codes.Keys.None,
             KeyFacts.SourceName,
             "the keys of this Kubernetes cluster are neither captured nor declared to be kept elsewhere: if its machines are lost, so are its certificate authorities and its service account key",
             "add them under clusters[].keys in dr.yaml: list the files under bundles, or, if they are kept elsewhere, declare that under escrow"

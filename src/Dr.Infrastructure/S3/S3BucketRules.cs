@@ -30,7 +30,7 @@ internal sealed class S3BucketRules(S3Requests requests, S3ObjectLock? objectLoc
             {
                 Add(
                     Severity.Warning,
-                    "store.lifecycle-rule",
+                    Codes.Store.LifecycleRule,
                     $"the lifecycle rule '{rule.Id}' of bucket {requests.Bucket} {effect}",
                     "exclude Dr's prefix from that rule; deploy/s3/lifecycle.json has a safe one"
                 );
@@ -74,7 +74,7 @@ internal sealed class S3BucketRules(S3Requests requests, S3ObjectLock? objectLoc
         {
             Add(
                 Severity.Warning,
-                "store.default-retention",
+                Codes.Store.DefaultRetention,
                 $"bucket {requests.Bucket} locks every object for {days} days in {mode.Word()} mode, but {conflict}",
                 $"set `objectLock: {{mode: {mode.Word()}, days: {days}}}` for this store, or remove the bucket's default retention"
             );
@@ -94,7 +94,7 @@ internal sealed class S3BucketRules(S3Requests requests, S3ObjectLock? objectLoc
         }
         catch (StoreException exception) when (exception.Kind is not (StoreErrorKind.NotFound or StoreErrorKind.Failed))
         {
-            Add(Severity.Notice, "store.rules-unread", exception.Message, exception.Hint);
+            Add(Severity.Notice, Codes.Store.RulesUnread, exception.Message, exception.Hint);
             return null;
         }
         catch (StoreException)

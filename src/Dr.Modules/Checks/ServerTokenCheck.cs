@@ -51,7 +51,7 @@ public sealed class ServerTokenCheck
             [
                 new Finding(
                     Severity.Warning,
-                    "keys.server-token-wrong",
+                    Codes.Keys.ServerTokenWrong,
                     _tokens[0].Path,
                     $"{_tokens[0].Path} is not the server token of this RKE2 or k3s cluster, so its snapshot cannot be restored with it",
                     $"{Hint}, from a server node of this cluster"
@@ -65,7 +65,7 @@ public sealed class ServerTokenCheck
             [
                 new Finding(
                     Severity.Warning,
-                    "keys.server-token-missing",
+                    Codes.Keys.ServerTokenMissing,
                     KeyFacts.SourceName,
                     "this is an RKE2 or k3s cluster, and its server token is neither captured nor in escrow; its snapshot cannot be restored without it",
                     $"{Hint}; if it is kept elsewhere, declare that under clusters[].keys.escrow with `what: server token`"

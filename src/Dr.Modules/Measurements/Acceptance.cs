@@ -11,43 +11,33 @@ namespace Dr.Modules.Measurements;
 /// </remarks>
 public static class Acceptance
 {
-    /// <summary>A machine of a rehearsal reaches the real cluster.</summary>
-    public const string SourceReachable = "rehearsal.source-reachable";
-
-    /// <summary>A rehearsal would write to a server at the real one's address. On an isolated network it may be another server.</summary>
-    public const string TargetIsSource = "rehearsal.target-is-source";
-
-    /// <summary>The workloads of a rehearsal may reach addresses outside its machines.</summary>
-    public const string NotIsolated = "rehearsal.not-isolated";
-
     /// <summary>The subject of a finding about a rehearsal as a whole.</summary>
     public const string WholeRehearsal = "rehearsal";
 
     /// <summary>Separates the two hosts in the subject of a finding about a link.</summary>
     public const string Link = " → ";
 
-    private const string PortBlocked = "network.port-blocked";
-
     private static readonly string[] s_more =
     [
-        SourceReachable,
-        TargetIsSource,
-        NotIsolated,
-        PortBlocked,
-        "network.port-closed",
-        "network.port-taken",
-        "network.no-way",
-        "network.stranger",
-        "certificate.expired",
-        "certificate.too-early",
-        "certificate.other-name",
+        Codes.Rehearsal.SourceReachable,
+        Codes.Rehearsal.TargetIsSource,
+        Codes.Rehearsal.NotIsolated,
+        Codes.Network.PortBlocked,
+        Codes.Network.PortClosed,
+        Codes.Network.PortTaken,
+        Codes.Network.NoWay,
+        Codes.Network.Stranger,
+        Codes.Certificate.Expired,
+        Codes.Certificate.TooEarly,
+        Codes.Certificate.OtherName,
     ];
 
     /// <summary>Codes that may be accepted.</summary>
-    public static IReadOnlyList<string> Codes { get; } = [.. Figures.All.Select(figure => figure.Code), .. s_more];
+    public static IReadOnlyList<string> Acceptable { get; } = [.. Figures.All.Select(figure => figure.Code), .. s_more];
 
     /// <summary>Whether accepting the code in error lets a rehearsal change production.</summary>
-    public static bool ProtectsProduction(string code) => code is SourceReachable or TargetIsSource or NotIsolated;
+    public static bool ProtectsProduction(string code) =>
+        code is Codes.Rehearsal.SourceReachable or Codes.Rehearsal.TargetIsSource or Codes.Rehearsal.NotIsolated;
 
     /// <summary>Downgrades accepted findings to warnings, and marks them as accepted.</summary>
     /// <param name="accepted"><c>CODE</c>, or <c>CODE@HOST</c> for one host and its links in both directions.</param>
@@ -56,7 +46,7 @@ public static class Acceptance
             .. findings.Select(finding =>
                 finding.Severity == Severity.Critical
                 && NamesOf(finding).Any(accepted.Contains)
-                && Codes.Contains(finding.Code)
+                && Acceptable.Contains(finding.Code)
                     ? finding with
                     {
                         Severity = Severity.Warning,
@@ -85,10 +75,10 @@ public static class Acceptance
         entry.Split('@', 2) switch
         {
             // The subject is the address of a server, which may be known only from a kubeconfig.
-            [TargetIsSource, var server] when server.Contains(':', StringComparison.Ordinal) => true,
-            [SourceReachable or NotIsolated, WholeRehearsal] => true,
+            [Codes.Rehearsal.TargetIsSource, var server] when server.Contains(':', StringComparison.Ordinal) => true,
+            [Codes.Rehearsal.SourceReachable or Codes.Rehearsal.NotIsolated, WholeRehearsal] => true,
             // `replace` reports a blocked peer by its address.
-            [PortBlocked, var address] when hosts.Any(host => host.Address == address) => true,
+            [Codes.Network.PortBlocked, var address] when hosts.Any(host => host.Address == address) => true,
             [_, var subject] => subject.Split(Link).All(name => hosts.Any(host => host.Name == name)),
             _ => true,
         };

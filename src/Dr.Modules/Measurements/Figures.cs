@@ -1,3 +1,5 @@
+using Dr.Findings;
+
 namespace Dr.Modules.Measurements;
 
 /// <summary>All figures that a profile can ask for.</summary>
@@ -9,7 +11,7 @@ public static class Figures
             "cores",
             FigureUnit.Count,
             true,
-            "host.cores-few",
+            Codes.Host.CoresFew,
             "give it more cores, or move a role to another host"
         )
         {
@@ -23,7 +25,7 @@ public static class Figures
             "memory",
             FigureUnit.Bytes,
             true,
-            "host.memory-small",
+            Codes.Host.MemorySmall,
             "add memory, or move a role to another host"
         )
         {
@@ -37,7 +39,7 @@ public static class Figures
             "free disk",
             FigureUnit.Bytes,
             true,
-            "host.disk-small",
+            Codes.Host.DiskSmall,
             "free space there, or set another directory in the inventory"
         )
         {
@@ -50,7 +52,7 @@ public static class Figures
             "free inodes",
             FigureUnit.Count,
             true,
-            "host.inodes-few",
+            Codes.Host.InodesFew,
             "remove small files there (`df -i` shows where), or set another directory in the inventory"
         );
 
@@ -60,7 +62,7 @@ public static class Figures
             "fdatasync p99",
             FigureUnit.Milliseconds,
             false,
-            "host.disk-slow",
+            Codes.Host.DiskSlow,
             "move the data to a faster, dedicated disk; otherwise expect slow writes and leader elections"
         );
 
@@ -70,7 +72,7 @@ public static class Figures
             "sequential write",
             FigureUnit.BytesPerSecond,
             true,
-            "host.disk-narrow",
+            Codes.Host.DiskNarrow,
             "move the data to a faster disk; a restore writes the whole database at once"
         );
 
@@ -80,7 +82,7 @@ public static class Figures
             "round trip",
             FigureUnit.Milliseconds,
             false,
-            "network.slow",
+            Codes.Network.Slow,
             "place the members closer together, or raise --heartbeat-interval and --election-timeout in etcd.extraArguments"
         );
 
@@ -90,7 +92,7 @@ public static class Figures
             "clock skew",
             FigureUnit.Milliseconds,
             false,
-            "host.clock-skewed",
+            Codes.Host.ClockSkewed,
             "set up time synchronisation on the host: `systemctl enable --now chronyd`, then `chronyc makestep`; if it uses ntpd, `systemctl restart ntpd`"
         );
 
@@ -100,7 +102,7 @@ public static class Figures
             "free in Docker's thin pool",
             FigureUnit.Percent,
             true,
-            "docker.pool-full",
+            Codes.Docker.PoolFull,
             "remove images and containers there, or extend the pool: `lvextend` on its logical volume"
         );
 

@@ -54,7 +54,7 @@ public sealed record Grade(
             )
             : new Finding(
                 Severity.Warning,
-                "host.unmeasured",
+                Codes.Host.Unmeasured,
                 grade.Subject,
                 $"{figure.Title} of {grade.Subject} could not be measured; {wanted}",
                 "measure it manually; an unmeasured figure does not count as passed"

@@ -49,7 +49,7 @@ public sealed class HostReleaseAction(HostSet hosts) : IStepAction
         {
             return new Finding(
                 Severity.Warning,
-                "host.not-released",
+                Codes.Host.NotReleased,
                 entry.Name,
                 $"{entry.Name} is still claimed by this run: {exception.Message}",
                 $"once it can be reached, `dr-restore resume {run}` releases it"

@@ -59,7 +59,11 @@ public sealed record PreflightReport(IReadOnlyList<Finding> Findings) : Sectione
 
     private static IEnumerable<string> Hints(IReadOnlyList<Finding> refusals)
     {
-        var acceptable = refusals.Select(finding => finding.Code).Where(Acceptance.Codes.Contains).Distinct().ToList();
+        var acceptable = refusals
+            .Select(finding => finding.Code)
+            .Where(Acceptance.Acceptable.Contains)
+            .Distinct()
+            .ToList();
         var condition = acceptable.Exists(Acceptance.ProtectsProduction)
             ? ", only if you know that the rehearsal cannot reach production,"
             : "";

@@ -12,9 +12,6 @@ namespace Dr.Modules.Restores;
 /// </summary>
 public sealed class WithoutDeadWorkers(IStepAction action) : IStepAction
 {
-    /// <summary>The code of a host whose services are not ready, and of a worker that is dead.</summary>
-    public const string NotReadyCode = "services.not-ready";
-
     public string Name => action.Name;
 
     public bool RerunOnResume => true;
@@ -46,7 +43,7 @@ public sealed class WithoutDeadWorkers(IStepAction action) : IStepAction
     public static Finding NotReady(RunId run, HostEntry entry, DrException why) =>
         new(
             Severity.Critical,
-            NotReadyCode,
+            Codes.Services.NotReady,
             entry.Name,
             why.Message,
             $"{why.Hint}; then `dr-restore resume {run}` starts the stopped services"
@@ -57,6 +54,6 @@ public sealed class WithoutDeadWorkers(IStepAction action) : IStepAction
         entry.IsSpare
             ? outcomes
                 .SelectMany(outcome => outcome.Findings)
-                .FirstOrDefault(finding => finding.Code == NotReadyCode && finding.Subject == entry.Name)
+                .FirstOrDefault(finding => finding.Code == Codes.Services.NotReady && finding.Subject == entry.Name)
             : null;
 }

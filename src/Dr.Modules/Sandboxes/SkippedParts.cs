@@ -45,7 +45,7 @@ public sealed class SkippedParts
         _findings.Add(
             new Finding(
                 isData ? Severity.Warning : Severity.Notice,
-                TrialReport.NotCoveredCode,
+                Codes.Proof.NotCovered,
                 part,
                 $"the proof did not try {part}: {why}" + (isData ? "; so the point is not proven" : ""),
                 hint

@@ -9,9 +9,6 @@ namespace Dr.Modules.Topology;
 /// <summary>Checks that the machine reached as a host is the intended one: it must have the address that its services listen on.</summary>
 public static class HostIdentity
 {
-    /// <summary>The code of a host that is another machine.</summary>
-    public const string ElsewhereCode = "host.elsewhere";
-
     /// <summary>Checks every host that is not local.</summary>
     /// <exception cref="DrException">One of them is another machine; nothing was written anywhere.</exception>
     public static async Task RefuseOthersAsync(HostSet hosts, Inventory inventory, CancellationToken cancellationToken)
@@ -39,7 +36,7 @@ public static class HostIdentity
             ? null
             : new Finding(
                 Severity.Critical,
-                ElsewhereCode,
+                Codes.Host.Elsewhere,
                 entry.Name,
                 $"the machine that answers as {entry.Name} does not have the address {address}: it is a different machine",
                 $"compare address and `ssh` of {entry.Name} in the inventory, and your ssh configuration, with `ip address` on that machine; "

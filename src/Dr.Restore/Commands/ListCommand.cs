@@ -74,7 +74,7 @@ internal sealed class ListCommand : DrCommand
                     cancellationToken
                 )
                 : null;
-        if (hidden is not null && (intact.Count == 0 || hidden.Code == HiddenPointsCheck.Code))
+        if (hidden is not null && (intact.Count == 0 || hidden.Code == Codes.Store.PointsHidden))
         {
             view = view with { Findings = [hidden, .. view.Findings] };
         }

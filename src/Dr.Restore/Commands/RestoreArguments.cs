@@ -121,10 +121,10 @@ internal static class RestoreArguments
     private static IReadOnlyList<string> Codes(ArgumentResult result)
     {
         var words = Words(result);
-        if (words.FirstOrDefault(word => !Acceptance.Codes.Contains(word.Split('@')[0])) is { } unknown)
+        if (words.FirstOrDefault(word => !Acceptance.Acceptable.Contains(word.Split('@')[0])) is { } unknown)
         {
             result.AddError(
-                $"--accept: '{unknown}' cannot be accepted; valid codes: {string.Join(", ", Acceptance.Codes)}"
+                $"--accept: '{unknown}' cannot be accepted; valid codes: {string.Join(", ", Acceptance.Acceptable)}"
             );
         }
 

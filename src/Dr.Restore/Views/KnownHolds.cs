@@ -21,7 +21,7 @@ internal sealed record KnownHolds(ILookup<RecoveryPointId, Hold> ByPoint, IReadO
                 [
                     new Finding(
                         Severity.Warning,
-                        "point.holds-unread",
+                        Codes.Point.HoldsUnread,
                         $"{catalog.Layout.Cluster}",
                         message,
                         exception.Hint

@@ -57,7 +57,7 @@ internal sealed class AlertDispatcher(
             .. _found
                 .Values.Concat(OpenOfService)
                 // Each cluster reports these itself.
-                .Where(alert => alert.Code is not (AlertRules.StoreCode or KnownPoints.Code))
+                .Where(alert => alert.Code is not (Codes.Store.Unreadable or Codes.Store.PointsVanished))
                 .DistinctBy(alert => alert.Key)
                 .Select(alert => new Finding(
                     alert.Severity,
@@ -91,13 +91,13 @@ internal sealed class AlertDispatcher(
     public void Seen(ClusterProtection protection)
     {
         _restores[protection.Cluster] = protection.PredictedRecovery ?? protection.Objective.RecoveryTime;
-        Over(AlertRules.StoreCode, $"{protection.Cluster}");
+        Over(Codes.Store.Unreadable, $"{protection.Cluster}");
 
         // Also recorded per process, because another instance may never have seen those points.
         Replace(
             $"{protection.Cluster}",
-            [KnownPoints.Code],
-            protection.Findings.Where(finding => finding.Code == KnownPoints.Code)
+            [Codes.Store.PointsVanished],
+            protection.Findings.Where(finding => finding.Code == Codes.Store.PointsVanished)
         );
         _notes.Enqueue(memory => memory.With(protection));
         WakeOnce(protection.Cluster);
@@ -109,7 +109,7 @@ internal sealed class AlertDispatcher(
         _notes.Enqueue(memory => memory.With(cluster, reason, now));
         // Also recorded per process, because a successful poll by another instance ends the shared outage.
         var here = new AlertState().With(cluster, reason, now);
-        _found[$"{cluster}/{AlertRules.StoreCode}"] = AlertRules.Store(here).Single();
+        _found[$"{cluster}/{Codes.Store.Unreadable}"] = AlertRules.Store(here).Single();
         WakeOnce(cluster);
     }
 

@@ -5,9 +5,6 @@ namespace Dr.Service.Alerts;
 /// <summary>Computes the current alerts without duplicates. A symptom is suppressed while its cause is reported. Pure.</summary>
 internal static class AlertRules
 {
-    public const string StoreCode = "store.unreadable";
-    public const string DatabaseAwayCode = "work.database-away";
-    public const string LateCode = "schedule.late";
     private const int Named = 3;
 
     public static IReadOnlyList<Alert> Evaluate(AlertState memory) =>
@@ -39,7 +36,7 @@ internal static class AlertRules
         var more = gone.Count > Named ? $" and {gone.Count - Named} more" : "";
         yield return new Alert(
             Severity.Critical,
-            StoreCode,
+            Codes.Store.Unreadable,
             "",
             $"the recovery points of {names}{more} cannot be read: {gone[0].Value.Reason}",
             gone[0].Value.Hint
@@ -55,12 +52,12 @@ internal static class AlertRules
         || (
             (source == $"{alert.Subject}/verify" || source == $"{alert.Subject}/prove")
             && alert.Severity == Severity.Critical
-            && Reports(memory, alert.Subject, "protection.suspect")
+            && Reports(memory, alert.Subject, Codes.Protection.Suspect)
         );
 
     // The backup's own findings already explain why the point is degraded.
     private static bool IsSummary(AlertState memory, Alert alert) =>
-        alert.Code == "protection.degraded"
+        alert.Code == Codes.Protection.Degraded
         && memory.Seen.GetValueOrDefault($"{alert.Subject}/backup") is { Alerts.Count: > 0 };
 
     private static bool Reports(AlertState memory, string cluster, string code) =>

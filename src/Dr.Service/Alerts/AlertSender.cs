@@ -15,7 +15,6 @@ internal sealed class AlertSender(
     ILogger logger
 )
 {
-    public const string FailingCode = "alerts.channel-failing";
     public const string HeartbeatName = "heartbeat";
 
     // Not a valid cluster name, so it cannot collide with one.
@@ -65,7 +64,7 @@ internal sealed class AlertSender(
         var due = book.DueFor(channel, memory, now);
         // A chat with a revoked webhook is still reachable, so only a real message tests it.
         // The alert about the channel's own failure serves as that message if no other is due.
-        var others = due.Where(notice => notice.Alert.Code != FailingCode).ToList();
+        var others = due.Where(notice => notice.Alert.Code != Codes.Alerts.ChannelFailing).ToList();
         var notices = health is { Works: false } && others.Count > 0 ? others : due;
         if (notices.Count > 0)
         {
@@ -157,7 +156,7 @@ internal sealed class AlertSender(
                 failing.All(entry => entry.Key == HeartbeatName)
                     ? Severity.Warning
                     : Severity.Critical,
-                FailingCode,
+                Codes.Alerts.ChannelFailing,
                 "",
                 string.Join("; ", failing.Select(entry => $"delivery to {entry.Key} is failing: {entry.Value.Reason}")),
                 failing[0].Value.Hint,

@@ -1,5 +1,6 @@
 using Dr.Capture;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Protection;
 using Dr.Service.Work;
 
@@ -13,10 +14,9 @@ internal sealed record AlertState
 
     // A larger difference means that a clock was ahead, which must not suppress all later outcomes.
     private static readonly TimeSpan s_betweenInstances = TimeSpan.FromHours(1);
-    private const string Late = "protection.rpo-missed";
 
     // Either of these alerts has already reported that the cluster got no point.
-    private static readonly string[] s_whyLate = [Late, "work.backup-failed"];
+    private static readonly string[] s_whyLate = [Codes.Protection.RpoMissed, Codes.Work.BackupFailed];
 
     /// <summary>By source: <c>production</c> for the store poll, <c>production/backup</c> for the last job of that kind.</summary>
     public IReadOnlyDictionary<string, Observation> Seen { get; init; } = new Dictionary<string, Observation>();
@@ -59,15 +59,15 @@ internal sealed record AlertState
             outages.GetValueOrDefault(cluster)?.IsFelt(protection.At) == true
             // Without this limit, repeated short outages would suppress the alert indefinitely.
             && protection.At - lateSince < Outage.CatchingUp
-            && before?.Alerts.Any(alert => alert.Code == Late) != true;
+            && before?.Alerts.Any(alert => alert.Code == Codes.Protection.RpoMissed) != true;
 
         // The findings of the newest point come from the store, because its backup may have failed in part or run elsewhere.
         var ofPoint = protection.Newest?.Point is { IsDegraded: true } newest
-            ? newest.Manifest.Findings.Where(finding => finding.Code != SourceFailure.Code)
+            ? newest.Manifest.Findings.Where(finding => finding.Code != Codes.Point.SourceMissing)
             : [];
         var alerts = Alert
             .Of(cluster, protection.Findings.Concat(ofPoint))
-            .Where(alert => !isExcused || alert.Code != Late);
+            .Where(alert => !isExcused || alert.Code != Codes.Protection.RpoMissed);
         var inspection = new Observation(protection.At, [.. alerts]) { LateSince = lateSince };
         return this with { Outages = outages, Seen = seen.With(cluster, inspection) };
     }
@@ -101,7 +101,7 @@ internal sealed record AlertState
 
         var alerts = JobAlerts
             .Of(outcome, last?.Alerts ?? [])
-            .Where(alert => alert.Code != AlertRules.LateCode || IsNews(outcome));
+            .Where(alert => alert.Code != Codes.Schedule.Late || IsNews(outcome));
         var isNight = outcome.IsGood && outcome.Item.Kind is JobKind.Backup or JobKind.Prove;
         return this with
         {
@@ -168,7 +168,7 @@ internal sealed record AlertState
 
     // Takes the earlier time: a timestamp from a clock that was ahead would suppress the alert until then.
     private static DateTimeOffset? LateSince(Observation? before, ClusterProtection seen) =>
-        seen.Findings.All(finding => finding.Code != Late) ? null
+        seen.Findings.All(finding => finding.Code != Codes.Protection.RpoMissed) ? null
         : before?.LateSince is { } since && since < seen.At ? since
         : seen.At;
 

@@ -43,7 +43,7 @@ internal sealed class ChannelCheck(DrConfiguration configuration, ProgramEnviron
     private static Finding NoChannel { get; } =
         new(
             Severity.Notice,
-            "alerts.no-channel",
+            Codes.Alerts.NoChannel,
             "alerts",
             "no alert channel is configured, so failed jobs raise no alert",
             "add a channel under alerts.channels, and a dead-man's switch under alerts.heartbeat to detect when dr-service is down"
@@ -59,7 +59,7 @@ internal sealed class ChannelCheck(DrConfiguration configuration, ProgramEnviron
         {
             _items.Add(new CheckItem(Name, name, true, "does not work: see the findings", "", null));
             _findings.Add(
-                new Finding(Severity.Warning, AlertSender.FailingCode, name, exception.Message, exception.Hint)
+                new Finding(Severity.Warning, Codes.Alerts.ChannelFailing, name, exception.Message, exception.Hint)
             );
         }
     }
@@ -69,7 +69,7 @@ internal sealed class ChannelCheck(DrConfiguration configuration, ProgramEnviron
         var names = string.Join(", ", configuration.Clusters.Select(cluster => cluster.Name));
         var alert = new Alert(
             Severity.Warning,
-            "alerts.test",
+            Codes.Alerts.Test,
             "",
             $"this is a test, nothing is wrong: alerts for {names} are sent here",
             "none"

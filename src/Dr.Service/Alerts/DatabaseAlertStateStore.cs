@@ -132,7 +132,7 @@ internal sealed class DatabaseAlertStateStore(string database) : IAlertStateStor
     private static Alert Away(Exception exception) =>
         new(
             Severity.Critical,
-            AlertRules.DatabaseAwayCode,
+            Codes.Work.DatabaseAway,
             "",
             $"the database of service.database is unavailable, so each instance works alone, and scheduled checks may not run: {exception.GetBaseException().Message}",
             "start the database or free space on its disk; Dr then recovers automatically"

@@ -23,7 +23,7 @@ internal sealed class FileAlertStateStore(string path, ILogger logger) : IAlertS
         Problem = Write(_memory) is { } problem
             ? new Alert(
                 Severity.Warning,
-                "alerts.not-written",
+                Codes.Alerts.NotWritten,
                 "",
                 $"cannot write {path}, so a restart would send every alert again: {problem}",
                 "check the free disk space and the owner of the directory"

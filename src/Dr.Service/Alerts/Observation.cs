@@ -1,3 +1,4 @@
+using Dr.Findings;
 using Dr.Protection;
 using Dr.Service.Work;
 
@@ -30,7 +31,7 @@ internal sealed record Observation(DateTimeOffset At, IReadOnlyList<Alert> Alert
         && newest.StartedAt > At
             ? this with
             {
-                Alerts = [.. Alerts.Where(alert => JobAlerts.IsFailure(alert) || alert.Code == AlertRules.LateCode)],
+                Alerts = [.. Alerts.Where(alert => JobAlerts.IsFailure(alert) || alert.Code == Codes.Schedule.Late)],
             }
             : this;
 

@@ -2,6 +2,7 @@ using Dr.Application.Configuration;
 using Dr.Capture;
 using Dr.Catalogs;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
 using Dr.Manifests;
@@ -38,7 +39,7 @@ internal sealed class BackupJob(DrConfiguration configuration, ProgramEnvironmen
         // Fails so that the queue retries. The next attempt commits a point only if it gains a source.
         if (
             report.Findings.FirstOrDefault(finding =>
-                finding.Code == SourceFailure.Code || PointGaps.HalfRestoredSource(finding) is not null
+                finding.Code == Codes.Point.SourceMissing || PointGaps.HalfRestoredSource(finding) is not null
             ) is
             { } missing
         )

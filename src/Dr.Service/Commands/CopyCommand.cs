@@ -141,13 +141,7 @@ internal sealed class CopyCommand : DrCommand
         }
         catch (DrException failure) when (!cancellationToken.IsCancellationRequested)
         {
-            var finding = new Finding(
-                Severity.Warning,
-                CopyReport.FailedCode,
-                to.StoreName,
-                failure.Message,
-                failure.Hint
-            );
+            var finding = new Finding(Severity.Warning, Codes.Copy.Failed, to.StoreName, failure.Message, failure.Hint);
             report = report.Add(new CopyReport { Findings = [finding] });
             return (CopiedStore.Of(to.StoreName, report, composition.Points.Newest), failure);
         }
@@ -160,7 +154,7 @@ internal sealed class CopyCommand : DrCommand
     }
 
     private static string Describe(CopiedStore store) =>
-        store.Findings.Any(finding => finding.Code == CopyReport.FailedCode)
+        store.Findings.Any(finding => finding.Code == Codes.Copy.Failed)
             ? "FAILED"
             : $"copied {HumanText.Count(store.Points.Count, "point")} and {HumanText.Count(store.Segments, "segment")}, {HumanText.Size(store.Bytes)}"
                 + (store.Newest is { } newest ? $"; its newest point is {newest}" : "; it has no points")

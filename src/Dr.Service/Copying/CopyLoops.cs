@@ -188,7 +188,7 @@ internal sealed class CopyLoops(
                     finding with
                     {
                         Severity = Severity.Warning,
-                        Code = CopyStatus.PruneCode,
+                        Code = Codes.Copy.NotPruned,
                         Hint = hint,
                     }
                 ),

@@ -47,7 +47,7 @@ internal sealed class CopyService(
             foreach (var cluster in configuration.Clusters.Select(cluster => cluster.Name))
             {
                 var findings = tracker.Of(cluster).SelectMany(status => status.Findings(environment.Clock.GetUtcNow()));
-                alerts.Replace($"{cluster}", CopyStatus.Codes, findings);
+                alerts.Replace($"{cluster}", CopyStatus.AlertCodes, findings);
             }
         }
     }

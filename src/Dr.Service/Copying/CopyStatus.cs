@@ -11,21 +11,18 @@ namespace Dr.Service.Copying;
 /// <param name="Started">When the service started.</param>
 internal sealed record CopyStatus(ClusterName Cluster, string Name, DateTimeOffset Started)
 {
-    public const string LagCode = "copy.lag";
-    public const string PruneCode = "copy.not-pruned";
-
     private static readonly TimeSpan s_toleratedFailure = TimeSpan.FromMinutes(15);
 
-    public static IReadOnlyList<string> Codes { get; } =
+    public static IReadOnlyList<string> AlertCodes { get; } =
     [
-        LagCode,
-        PruneCode,
-        CopyReport.FailedCode,
-        CopyReport.DamagedCode,
-        CopyReport.DiffersCode,
-        KnownPoints.CopyCode,
-        ArchivedObjects.Code,
-        PointLocks.Code,
+        Codes.Copy.Lag,
+        Codes.Copy.NotPruned,
+        Codes.Copy.Failed,
+        Codes.Copy.Damaged,
+        Codes.Copy.Differs,
+        Codes.Copy.PointsVanished,
+        Codes.Point.Archived,
+        Codes.Point.NotLocked,
     ];
 
     public CopyPart Points { get; init; } = new();
@@ -58,13 +55,13 @@ internal sealed record CopyStatus(ClusterName Cluster, string Name, DateTimeOffs
         if (Failure is { } failure && now - failure.Since > s_toleratedFailure)
         {
             var message = $"copying to '{Name}' has failed since {HumanText.Time(failure.Since)}: {failure.Message}";
-            yield return new Finding(Severity.Warning, CopyReport.FailedCode, Name, message, hint);
+            yield return new Finding(Severity.Warning, Codes.Copy.Failed, Name, message, hint);
         }
         else if (Lag > CopyLag.Tolerated && now - Started > s_toleratedFailure)
         {
             var message =
                 $"the copy '{Name}' is more than {HumanText.Duration(CopyLag.Tolerated)} behind the primary store";
-            yield return new Finding(Severity.Warning, LagCode, Name, message, hint);
+            yield return new Finding(Severity.Warning, Codes.Copy.Lag, Name, message, hint);
         }
 
         foreach (

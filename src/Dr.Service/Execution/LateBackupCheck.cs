@@ -40,7 +40,7 @@ internal static class LateBackupCheck
         [
             new Finding(
                 isTooLate ? Severity.Warning : Severity.Notice,
-                AlertRules.LateCode,
+                Codes.Schedule.Late,
                 item.Cluster.ToString(),
                 $"{HumanText.Count(missed, "scheduled time")} passed since the last point of {HumanText.Time(before)}; "
                     + $"one catch-up backup was due at {HumanText.Time(item.DueAt)} and started at {HumanText.Time(now)}",

@@ -3,6 +3,7 @@ using Dr.Application.Configuration;
 using Dr.Application.Continuous;
 using Dr.Application.Status;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.FileSystem;
 using Dr.Infrastructure.Hosts;
@@ -130,7 +131,7 @@ internal sealed class FollowService(
         var findings = tracker
             .Of(cluster.Name)
             .SelectMany(status => FollowFindings.Of(status, cluster.Continuous!, Clock.GetUtcNow()));
-        alerts.Replace($"{cluster.Name}", [ClusterVerdict.LagCode, ClusterVerdict.GapCode], findings);
+        alerts.Replace($"{cluster.Name}", [Codes.Continuous.Lag, Codes.Continuous.Gap], findings);
         return Task.CompletedTask;
     }
 

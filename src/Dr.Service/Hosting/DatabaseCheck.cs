@@ -49,7 +49,7 @@ internal static class DatabaseCheck
     private static Finding Away(string place, string why) =>
         new(
             Severity.Warning,
-            AlertRules.DatabaseAwayCode,
+            Codes.Work.DatabaseAway,
             place,
             $"the shared database is unavailable, so each instance works alone: {why}",
             "make sure that it is running and writable, and check its address, user and password"

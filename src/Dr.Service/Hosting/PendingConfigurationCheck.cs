@@ -8,8 +8,6 @@ namespace Dr.Service.Hosting;
 /// <summary>Detects new clusters and errors in a dr.yaml that was changed but not reloaded.</summary>
 internal static class PendingConfigurationCheck
 {
-    public const string Code = "work.configuration-unread";
-
     /// <param name="read">Reads the file as a start would.</param>
     /// <returns>Null if a reload is not urgent.</returns>
     public static Alert? Evaluate(Func<DrConfiguration> read, DrConfiguration running)
@@ -35,5 +33,6 @@ internal static class PendingConfigurationCheck
         }
     }
 
-    private static Alert New(string text, string hint) => new(Severity.Warning, Code, "", text, hint);
+    private static Alert New(string text, string hint) =>
+        new(Severity.Warning, Codes.Work.ConfigurationUnread, "", text, hint);
 }

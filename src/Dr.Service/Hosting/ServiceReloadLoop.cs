@@ -121,7 +121,7 @@ internal sealed class ServiceReloadLoop(Func<DrConfiguration> read, ProgramEnvir
         }
         else
         {
-            dispatcher.Over(PendingConfigurationCheck.Code);
+            dispatcher.Over(Codes.Work.ConfigurationUnread);
         }
     }
 
@@ -162,7 +162,7 @@ internal sealed class ServiceReloadLoop(Func<DrConfiguration> read, ProgramEnvir
             .Found(
                 new Alert(
                     Severity.Warning,
-                    "work.configuration-refused",
+                    Codes.Work.ConfigurationRefused,
                     "",
                     $"cannot reload dr.yaml on {Environment.MachineName}, so the previous configuration stays in use, and the next start may fail: {_refusal.Message}",
                     hint

@@ -22,7 +22,8 @@ internal static class ClusterPage
         findings =
         [
             .. findings.Where(finding =>
-                finding.Code != "protection.degraded" || findings.All(other => other.Code != "protection.partial")
+                finding.Code != Codes.Protection.Degraded
+                || findings.All(other => other.Code != Codes.Protection.Partial)
             ),
         ];
         var causes = new ShownCauses(findings.Select(finding => finding.Message));

@@ -121,13 +121,13 @@ internal sealed class VerifyJob(DrConfiguration configuration, ProgramEnvironmen
     private static Finding Unread(CatalogEntry entry, Exception exception)
     {
         var failure = JobResult.Failure(exception);
-        return new Finding(Severity.Warning, "point.unread", $"{entry.Point.Id}", failure.Text, failure.Hint);
+        return new Finding(Severity.Warning, Codes.Point.Unread, $"{entry.Point.Id}", failure.Text, failure.Hint);
     }
 
     private static Finding Late(CatalogEntry entry) =>
         new(
             Severity.Warning,
-            "point.unread",
+            Codes.Point.Unread,
             $"{entry.Point.Id}",
             $"rereading older points is limited to {s_longest.TotalHours} hours a night, and {entry.Point.Id} was not reached",
             "raise store.bandwidth or clusters[].proof.rereadEvery in dr.yaml, or find out why the store is slow"

@@ -57,7 +57,7 @@ internal sealed class PruneJob(DrConfiguration configuration, ProgramEnvironment
     private static Finding Behind(PrunePlan late) =>
         new(
             Severity.Warning,
-            "prune.behind",
+            Codes.Prune.Behind,
             late.Cluster.ToString(),
             $"{HumanText.Count(late.PointsGoing, "point")} should have been removed before {HumanText.Time(late.At)}: pruning does not run, or uses other rules",
             $"check that `dr-service prune {late.Cluster} --unattended` still runs on the pruning machine, with the same retention in its dr.yaml"

@@ -48,7 +48,7 @@ internal sealed class UnattendedPrune(string state)
     private static Finding Many(PrunePlan plan, DateTimeOffset time, int atOnce) =>
         new(
             Severity.Warning,
-            "prune.many",
+            Codes.Prune.Many,
             plan.Cluster.ToString(),
             $"{plan.PointsGoing} points have expired under the retention in dr.yaml, more than new points account for: "
                 + (

@@ -16,21 +16,19 @@ internal sealed class PausedBackupAlerts(
     AlertDispatcher alerts
 ) : IProtectionObserver
 {
-    public const string Code = "work.backup-paused";
-
     public void Seen(ClusterProtection protection)
     {
         var cluster = protection.Cluster.ToString();
         if (pauses.Of(protection.Cluster) is not { } pause || !HasMissed(protection, pause.Since))
         {
-            alerts.Over(Code, cluster);
+            alerts.Over(Codes.Work.BackupPaused, cluster);
             return;
         }
 
         alerts.Found(
             new Alert(
                 Severity.Warning,
-                Code,
+                Codes.Work.BackupPaused,
                 cluster,
                 $"a scheduled backup was skipped: {pause.Who} paused the cluster at {HumanText.Time(pause.Since)}",
                 "if the pause is no longer needed, resume the cluster in the web interface"

@@ -78,7 +78,7 @@ internal sealed class Pauses(DrConfiguration configuration, ISchedulerFactory sc
     public static Alert Lost(string why) =>
         new(
             Severity.Warning,
-            "work.pauses-lost",
+            Codes.Work.PausesLost,
             "",
             $"the schedule {why}, so all pauses were lost",
             "pause the clusters again if needed; the next start or reload of the service resolves this alert"

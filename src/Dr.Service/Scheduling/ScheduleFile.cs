@@ -123,7 +123,7 @@ internal sealed class ScheduleFile(
     private Alert Unusable(string why) =>
         new(
             Severity.Warning,
-            AlertRules.DatabaseAwayCode,
+            Codes.Work.DatabaseAway,
             "",
             $"the schedule in {path} cannot be used, so scheduled checks do not run: {why}",
             "fix the owner of the file and its directory; Dr then recovers automatically"

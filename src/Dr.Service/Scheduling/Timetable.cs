@@ -1,5 +1,6 @@
 using Dr.Application.Configuration;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Service.Alerts;
 using Dr.Service.Logging;
 using Dr.Service.Work;
@@ -67,7 +68,7 @@ internal sealed class Timetable(
             // Written even if it exists, to detect a database that is readable but not writable.
             await scheduler.AddJob(Job, new AddJobOptions { Replace = true }, cancellationToken);
             await BringBackAsync(scheduler, cancellationToken);
-            alerts.Over(AlertRules.DatabaseAwayCode);
+            alerts.Over(Codes.Work.DatabaseAway);
         }
         catch (SchedulerException exception)
         {

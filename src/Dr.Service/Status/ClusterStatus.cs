@@ -102,7 +102,7 @@ internal sealed record ClusterStatus
         NewestProven
             ?.Proofs.Where(proof => proof is { Level: ProofLevel.Proven, Passed: true })
             .MaxBy(proof => proof.At)
-            ?.Findings.Where(finding => finding.Code == TrialReport.NotCoveredCode)
+            ?.Findings.Where(finding => finding.Code == Codes.Proof.NotCovered)
         ?? [];
 
     /// <summary>If false, the predicted restore time covers only the data.</summary>

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Dr.Application.Configuration;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.Files;
 using Dr.Service.Alerts;
 using Dr.Service.Logging;
@@ -100,7 +101,7 @@ internal sealed class ServerCertificate
         {
             var chain = Read(_options);
             _reported = null;
-            _alerts.Over(WebCredentialsCheck.CertificateCode);
+            _alerts.Over(Codes.Keys.Page);
             return chain;
         }
         catch (KeyException exception)

@@ -13,11 +13,6 @@ namespace Dr.Service.WebServer;
 /// <summary>Checks the TLS certificate and the login token. Backups need neither, so the service runs without an unusable one.</summary>
 internal static class WebCredentialsCheck
 {
-    /// <summary>Reported by <c>dr-service check</c>, and by a running service until it has a usable certificate.</summary>
-    public const string CertificateCode = "keys.page";
-
-    private const string TokenCode = "keys.page-token";
-
     /// <returns>The configuration without an unusable token, and a finding for each unusable credential.</returns>
     public static (DrConfiguration Usable, IReadOnlyList<Finding> Findings) Check(
         DrConfiguration configuration,
@@ -27,14 +22,14 @@ internal static class WebCredentialsCheck
         var (service, here) = (configuration.Service, Environment.MachineName);
         var certificate = service.Tls is { } tls
             ? Try(
-                CertificateCode,
+                Codes.Keys.Page,
                 $"browsers will show a certificate warning for the web interface on {here}",
                 "the files are reread every minute, or at the next start under systemd",
                 () => ServerCertificate.Read(tls)
             )
             : null;
         var token = Try(
-            TokenCode,
+            Codes.Keys.PageToken,
             $"token login to the web interface on {here} is disabled",
             "then restart dr-service",
             () => new ServiceToken(configuration, environment)

@@ -148,7 +148,7 @@ internal sealed class EtcdCapture : ICapture
         {
             yield return new Finding(
                 Severity.Warning,
-                "etcd.lagging",
+                Codes.Etcd.Lagging,
                 taken.Member.Label,
                 $"fell behind while its snapshot was streamed: it has applied raft index {now?.AppliedIndex ?? taken.Before.AppliedIndex}, the cluster is at {highest}",
                 "the snapshot is consistent but older than the cluster; take another backup"
@@ -162,7 +162,7 @@ internal sealed class EtcdCapture : ICapture
         {
             yield return new Finding(
                 Severity.Critical,
-                "etcd.revision-went-back",
+                Codes.Etcd.RevisionWentBack,
                 taken.Member.Label,
                 $"is at revision {taken.Before.Revision}, but the previous point of this cluster is at revision {previous.Revision}",
                 "find out what was restored or replaced; keep the previous point"

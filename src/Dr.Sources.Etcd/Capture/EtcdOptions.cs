@@ -1,6 +1,7 @@
 using Dr.Capture;
 using Dr.Catalogs;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.Files;
 using Dr.Infrastructure.Yaml;
 using Dr.Modules.Checks;
@@ -29,7 +30,7 @@ public sealed record EtcdOptions(EtcdConnectionOptions Connection, EtcdCaptureOp
     }
 
     internal static SourceIdentity Identity { get; } =
-        new(RestoreParts.Etcd, "clusterId", "etcd cluster", "etcd.other-cluster");
+        new(RestoreParts.Etcd, "clusterId", "etcd cluster", Codes.Etcd.OtherCluster);
 
     public string Name => RestoreParts.Etcd;
 

@@ -99,7 +99,7 @@ internal sealed class HashComparison(MemberConnections connections, EtcdCaptureO
     private static Finding Unhashed(Answer answer) =>
         new(
             Severity.Warning,
-            "etcd.hash-missing",
+            Codes.Etcd.HashMissing,
             answer.Member.Label,
             $"did not return a hash to compare: {answer.Failure!.Message}",
             answer.Failure.Hint
@@ -112,7 +112,7 @@ internal sealed class HashComparison(MemberConnections connections, EtcdCaptureO
         {
             yield return new Finding(
                 Severity.Warning,
-                "etcd.hash-missing",
+                Codes.Etcd.HashMissing,
                 "etcd",
                 $"only {verdict.Majority.Count} of {verdict.Voters} voting members could be compared, so it is unknown whether a majority holds this data",
                 "recover the other members, then take another backup"
@@ -123,7 +123,7 @@ internal sealed class HashComparison(MemberConnections connections, EtcdCaptureO
     private static Finding Apart(SurveyedMember member, SurveyedMember best) =>
         new(
             Severity.Warning,
-            "etcd.hash-missing",
+            Codes.Etcd.HashMissing,
             member.Label,
             $"cannot be compared with {best.Label}, which has applied more entries: their compact revisions differ",
             "keep its data directory until you have verified the restored cluster"

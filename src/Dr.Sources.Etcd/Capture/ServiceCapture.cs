@@ -126,7 +126,7 @@ internal sealed class ServiceCapture(MemberConnections connections, MemberLogins
     private Finding Unread(SurveyedMember member, string why) =>
         new(
             logins.Configured is null ? Severity.Notice : Severity.Warning,
-            "etcd.settings-unread",
+            Codes.Etcd.SettingsUnread,
             member.Label,
             $"its account and settings are not recorded: {why}",
             "let Dr log in to that machine as root or with sudo: see clusters[].etcd.ssh in dr.yaml"

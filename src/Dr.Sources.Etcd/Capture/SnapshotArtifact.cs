@@ -88,7 +88,7 @@ internal sealed class SnapshotArtifact(
     private static Finding Failed(SurveyedMember member, DrException e) =>
         new(
             e is IntegrityException ? Severity.Critical : Severity.Warning,
-            e is IntegrityException ? "etcd.snapshot-damaged" : "etcd.snapshot-failed",
+            e is IntegrityException ? Codes.Etcd.SnapshotDamaged : Codes.Etcd.SnapshotFailed,
             member.Label,
             e.Message,
             e.Hint

@@ -21,7 +21,7 @@ internal static class SurveyFindings
         {
             yield return new Finding(
                 Severity.Critical,
-                "etcd.no-quorum",
+                Codes.Etcd.NoQuorum,
                 "etcd",
                 $"{survey.AnsweringVoters.Count()} of {survey.Voters.Count()} voting members answer and {survey.Majority} are needed: "
                     + "the point may lack the last writes that the cluster confirmed",
@@ -49,7 +49,7 @@ internal static class SurveyFindings
         {
             yield return new Finding(
                 Severity.Critical,
-                "etcd.known-bad-version",
+                Codes.Etcd.KnownBadVersion,
                 member.Label,
                 $"runs etcd {status.Version}, which can silently become inconsistent",
                 "upgrade to the newest 3.5"
@@ -60,7 +60,7 @@ internal static class SurveyFindings
     private static Finding Alarm(string who, AlarmType alarm) =>
         new(
             Severity.Critical,
-            "etcd.alarm",
+            Codes.Etcd.Alarm,
             who,
             $"has raised {alarm.ToString().ToUpperInvariant()}",
             "see the runbook of the alarm; clear it with: etcdctl alarm disarm"
@@ -70,13 +70,13 @@ internal static class SurveyFindings
         member.IsLearner
             ? new Finding(
                 Severity.Notice,
-                "etcd.member-down",
+                Codes.Etcd.MemberDown,
                 member.Label,
                 $"is a learner and does not answer: {member.Silence}"
             )
             : new Finding(
                 Severity.Warning,
-                "etcd.member-down",
+                Codes.Etcd.MemberDown,
                 member.Label,
                 $"does not answer: {member.Silence}",
                 "recover or replace the member; until then the cluster tolerates fewer failures"
@@ -85,7 +85,7 @@ internal static class SurveyFindings
     private static Finding Lagging(Survey survey, SurveyedMember member, MemberStatus status) =>
         new(
             Severity.Warning,
-            "etcd.lagging",
+            Codes.Etcd.Lagging,
             member.Label,
             status.LeaderId == 0 && survey.HasQuorum
                 ? $"follows no leader and is at raft index {status.AppliedIndex}; the cluster is at {survey.HighestApplied}"
@@ -99,7 +99,7 @@ internal static class SurveyFindings
         if (versions.Count > 1)
         {
             var message = $"members run several versions: {string.Join(", ", versions)}";
-            yield return new Finding(Severity.Notice, "etcd.mixed-versions", "etcd", message, "finish the upgrade");
+            yield return new Finding(Severity.Notice, Codes.Etcd.MixedVersions, "etcd", message, "finish the upgrade");
         }
     }
 
@@ -108,7 +108,7 @@ internal static class SurveyFindings
         var member = survey.Members.First(m => m.Id == different.MemberId);
         return new Finding(
             Severity.Critical,
-            "etcd.hash-mismatch",
+            Codes.Etcd.HashMismatch,
             member.Label,
             $"has data that differs from {verdict.Majority.Count} of {verdict.Voters} voting members at revision {different.Revision}: "
                 + $"hash {different.Hash:x8}, theirs is {verdict.Agreed.Hash:x8}",

@@ -124,7 +124,7 @@ internal sealed class V2KeysArtifact(IReadOnlyList<EtcdMember> members, TimeSpan
     private static Finding Refused(EtcdMember member, string why) =>
         new(
             Severity.Warning,
-            "etcd.v2-refused",
+            Codes.Etcd.V2Refused,
             member.Endpoint.ToString(),
             $"serves the v2 API but refuses to return its keys: {why}",
             "let the guest role read the v2 keys, or remove the v2 store if nothing uses it"

@@ -7,8 +7,6 @@ namespace Dr.Sources.Etcd.Planning;
 /// <summary>Compares the snapshot of a survivor with the store. A member that was cut off before the loss has older data. Pure.</summary>
 internal static class NewerDataRule
 {
-    public const string Code = "etcd.newer-data";
-
     /// <param name="isFromSurvivors">The user asked for the newest data, and not for a certain file.</param>
     /// <returns>Null if the store has nothing newer.</returns>
     public static Finding? Check(long revision, StoredRevisions stored, bool isFromSurvivors)
@@ -17,7 +15,7 @@ internal static class NewerDataRule
         {
             return new Finding(
                 Severity.Notice,
-                "etcd.not-compared",
+                Codes.Etcd.NotCompared,
                 "etcd",
                 $"the snapshot was not compared with any point, so newer data may exist: {failure}",
                 "if a copy of the store is available, select it with --store NAME"
@@ -34,7 +32,7 @@ internal static class NewerDataRule
             : ($"point {newest.Point} is", "");
         return new Finding(
             isFromSurvivors ? Severity.Warning : Severity.Notice,
-            Code,
+            Codes.Etcd.NewerData,
             "etcd",
             $"{holder} newer: revision {newest.Revision} of {RestoreMoment.Text(newest.Time)}, and this snapshot ends at revision {revision}",
             $"for the newer data, run `dr-restore run {newest.Point}{moment} --inventory FILE --only etcd --in-place`"

@@ -91,7 +91,7 @@ internal static class SettingsComparison
         group member.Member by difference into same
         select new Finding(
             same.Key.IsWarning ? Severity.Warning : Severity.Notice,
-            "etcd.settings-differ",
+            Codes.Etcd.SettingsDiffer,
             string.Join(", ", same),
             $"{same.Key}",
             same.Key.IsWarning ? Hint(same.Key.Setting) : ""

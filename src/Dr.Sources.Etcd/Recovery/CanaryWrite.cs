@@ -27,7 +27,7 @@ internal sealed class CanaryWrite(RunId run, IReadOnlyList<RestoredMember> healt
             findings.Add(
                 new Finding(
                     Severity.Warning,
-                    "etcd.canary-skipped",
+                    Codes.Etcd.CanarySkipped,
                     "etcd",
                     "the test write was skipped: the NOSPACE alarm blocks all writes",
                     $"disarm the alarm, then `dr-restore resume {run}` verifies again"
@@ -46,7 +46,7 @@ internal sealed class CanaryWrite(RunId run, IReadOnlyList<RestoredMember> healt
         catch (DrException exception)
         {
             findings.Add(
-                new Finding(Severity.Critical, "etcd.canary-failed", "etcd", exception.Message, exception.Hint)
+                new Finding(Severity.Critical, Codes.Etcd.CanaryFailed, "etcd", exception.Message, exception.Hint)
             );
         }
     }
@@ -72,7 +72,7 @@ internal sealed class CanaryWrite(RunId run, IReadOnlyList<RestoredMember> healt
     private static Finding Unseen(RestoredMember member) =>
         new(
             Severity.Critical,
-            "etcd.canary-unseen",
+            Codes.Etcd.CanaryUnseen,
             member.Entry.Name,
             $"{member.Entry.Name} does not have a key that was written {s_timeout.TotalSeconds:0} s ago",
             "check its log and the network between the members"

@@ -35,10 +35,10 @@ internal sealed class ClusterExamination(
         Revision(revision);
         // The canary is written after hashing, and its revision is above the one that the hashes cover.
         var hash = HashAsync(cancellationToken);
-        var keys = TryAsync("etcd.keys-uncounted", () => KeysAsync(cancellationToken));
+        var keys = TryAsync(Codes.Etcd.KeysUncounted, () => KeysAsync(cancellationToken));
         await Task.WhenAll(hash, keys);
-        var alarms = await TryAsync("etcd.alarms-unknown", () => AlarmsAsync(cancellationToken));
-        await TryAsync("etcd.auth-unknown", () => AuthAsync(cancellationToken));
+        var alarms = await TryAsync(Codes.Etcd.AlarmsUnknown, () => AlarmsAsync(cancellationToken));
+        await TryAsync(Codes.Etcd.AuthUnknown, () => AuthAsync(cancellationToken));
         await new CanaryWrite(plan.Run, healthy, clock).RunAsync(alarms ?? [], findings, cancellationToken);
         await new OldWatch(plan, expected, healthy[0], clock).RunAsync(findings, cancellationToken);
         return new EtcdObservation(
@@ -64,7 +64,7 @@ internal sealed class ClusterExamination(
 
         Report(
             Critical(
-                "etcd.leaders-differ",
+                Codes.Etcd.LeadersDiffer,
                 "etcd",
                 $"the members report {leaders.Count} leaders in {clusters} clusters",
                 "check the network between them"
@@ -80,7 +80,7 @@ internal sealed class ClusterExamination(
         {
             Report(
                 Critical(
-                    "etcd.revision-low",
+                    Codes.Etcd.RevisionLow,
                     "etcd",
                     $"the revision is {revision} and should be {least} or more",
                     "restart everything that watches the cluster"
@@ -105,7 +105,7 @@ internal sealed class ClusterExamination(
             return answer.CompactRevision > expected.CompactRevision ? UsedSince()
                 : answer.Hash == expected.Hash && answer.CompactRevision == expected.CompactRevision ? null
                 : Damage(
-                    "etcd.hash-mismatch",
+                    Codes.Etcd.HashMismatch,
                     member.Entry.Name,
                     $"the hash of {member.Entry.Name} at revision {expected.HashRevision} is {answer.Hash} (compacted at {answer.CompactRevision}); "
                         + $"the hash of the file is {expected.Hash} (compacted at {expected.CompactRevision})",
@@ -119,7 +119,7 @@ internal sealed class ClusterExamination(
         catch (EtcdException exception) when (exception.Kind == EtcdErrorKind.FutureRevision)
         {
             return Damage(
-                "etcd.hash-mismatch",
+                Codes.Etcd.HashMismatch,
                 member.Entry.Name,
                 $"{member.Entry.Name} does not have revision {expected.HashRevision}, at which the file ends: it holds different data",
                 "do not use this cluster; restore again"
@@ -127,7 +127,7 @@ internal sealed class ClusterExamination(
         }
         catch (EtcdException exception)
         {
-            return Critical("etcd.hash-unknown", member.Entry.Name, exception.Message, exception.Hint);
+            return Critical(Codes.Etcd.HashUnknown, member.Entry.Name, exception.Message, exception.Hint);
         }
     }
 
@@ -137,7 +137,7 @@ internal sealed class ClusterExamination(
             ? null
             : new Finding(
                 Severity.Warning,
-                "etcd.used-since",
+                Codes.Etcd.UsedSince,
                 "etcd",
                 "the cluster was used and compacted before it was proven: its data can no longer be compared with the file",
                 "check the important objects with `kubectl get`; restoring again would lose all writes since the restore"
@@ -157,7 +157,7 @@ internal sealed class ClusterExamination(
         {
             Report(
                 Damage(
-                    "etcd.keys-differ",
+                    Codes.Etcd.KeysDiffer,
                     "etcd",
                     $"the cluster has {count} keys, the file {expected.LiveKeys}",
                     "do not use this cluster; restore again"
@@ -178,7 +178,7 @@ internal sealed class ClusterExamination(
             Report(
                 new Finding(
                     Severity.Warning,
-                    known ? "etcd.alarm-survived" : "etcd.alarm-raised",
+                    known ? Codes.Etcd.AlarmSurvived : Codes.Etcd.AlarmRaised,
                     "etcd",
                     known
                         ? $"the alarm {name} was raised when the snapshot was taken and survives the restore"
@@ -200,7 +200,7 @@ internal sealed class ClusterExamination(
         {
             Report(
                 Damage(
-                    "etcd.auth-differs",
+                    Codes.Etcd.AuthDiffers,
                     "etcd",
                     $"authentication is {Word(known)}, and {Word(expected.AuthEnabled)} in the file",
                     "do not use this cluster; restore again"

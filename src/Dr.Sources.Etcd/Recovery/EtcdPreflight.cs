@@ -83,7 +83,7 @@ internal sealed class EtcdPreflight(HostSet hosts, RestoreSetup setup, RestoreSo
         {
             yield return new Finding(
                 Severity.Critical,
-                "run.no-room",
+                Codes.Run.NoRoom,
                 existing,
                 $"the opened snapshot of {source.SnapshotSize} bytes does not fit into {existing}: {free} bytes are free",
                 "free up space there, or set `state` in dr.yaml to a folder with more space"

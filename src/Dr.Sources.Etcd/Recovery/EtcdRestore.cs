@@ -1,4 +1,5 @@
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
@@ -136,7 +137,7 @@ internal sealed class EtcdRestore(RestoreSetup setup) : IRestorePart
     public IEnumerable<RestoreItem> Items(RestorePlan plan, RestoreSource source)
     {
         var data = new RestoreItem(Name, Name) { Moment = source.CapturedAt };
-        var newer = plan.Notices.FirstOrDefault(notice => notice is { Code: NewerDataRule.Code, IsDegrading: true });
+        var newer = plan.Notices.FirstOrDefault(notice => notice is { Code: Codes.Etcd.NewerData, IsDegrading: true });
         return [newer is null ? data : data.AtBest(ItemState.Older, newer.Message), .. SetupPlanner.Items(plan, Name)];
     }
 

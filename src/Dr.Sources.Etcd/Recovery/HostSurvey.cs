@@ -67,7 +67,7 @@ internal sealed record HostSurvey(EtcdMemberEntry Member, string Machine)
         var tools = isUnit
             ? AskAsync(
                 () => EtcdTools.ProbeAsync(host, inventory.RequiredEtcd.Binaries, cancellationToken),
-                "etcd.tools-missing"
+                Codes.Etcd.ToolsMissing
             )
             : Task.FromResult<EtcdToolFacts?>(null);
         var pod = isUnit
@@ -106,7 +106,8 @@ internal sealed record HostSurvey(EtcdMemberEntry Member, string Machine)
             Failures = [.. (await Task.WhenAll(pod, disk)).OfType<Finding>(), .. failures],
         };
 
-        Task<T?> AskAsync<T>(Func<Task<T>> ask, string code = "host.unmeasured") => TryAsync(failures, code, host, ask);
+        Task<T?> AskAsync<T>(Func<Task<T>> ask, string code = Codes.Host.Unmeasured) =>
+            TryAsync(failures, code, host, ask);
     }
 
     private static async Task<bool> HasSecondUnitAsync(

@@ -11,9 +11,6 @@ namespace Dr.Sources.Etcd.Recovery;
 /// <summary>Moves a stopped member's data aside by renaming it. Copies and deletes nothing, and leaves data restored by this run in place.</summary>
 internal static class KeptData
 {
-    /// <summary>The finding code for a host whose data was moved, or will be.</summary>
-    public const string Code = "etcd.data-kept";
-
     /// <returns>A finding with the new location, even if an earlier attempt moved the data; null if there was no data.</returns>
     /// <exception cref="HostException">The directory cannot be renamed.</exception>
     public static async Task<Finding?> MoveAsync(
@@ -56,7 +53,7 @@ internal static class KeptData
             ? null
             : new Finding(
                 Severity.Notice,
-                Code,
+                Codes.Etcd.DataKept,
                 member.Host,
                 string.Join(", and ", kept),
                 "remove it when you no longer need the old data"
@@ -73,7 +70,7 @@ internal static class KeptData
         context
             .Earlier.Where(entry => entry.Step == EtcdSteps.Fence)
             .SelectMany(entry => entry.Outcome?.Findings ?? [])
-            .Any(finding => finding.Code == Code && finding.Subject == member.Host)
+            .Any(finding => finding.Code == Codes.Etcd.DataKept && finding.Subject == member.Host)
         && !await files.HoldsAsync(member.KeptBeside(context.Plan.Run), cancellationToken)
         && await files.HoldsAsync(member.DataDirectory, cancellationToken);
 }

@@ -31,7 +31,7 @@ internal sealed class OldMembers(EtcdInventory etcd, EtcdSourceFacts source, Tim
             [
                 new Finding(
                     Severity.Notice,
-                    "etcd.old-members-unknown",
+                    Codes.Etcd.OldMembersUnknown,
                     "etcd",
                     "the snapshot does not record the old members' addresses, so Dr did not check that they are down",
                     "make sure that they are stopped, or list them in etcd.oldEndpoints in the inventory"
@@ -149,7 +149,7 @@ internal sealed class OldMembers(EtcdInventory etcd, EtcdSourceFacts source, Tim
     private static Finding HasNoAddress(Uri endpoint) =>
         new(
             Severity.Notice,
-            "etcd.old-members-unknown",
+            Codes.Etcd.OldMembersUnknown,
             EtcdPlanner.Text(endpoint),
             $"the name {endpoint.IdnHost} does not resolve here, so Dr did not check that the old member is down",
             "make sure that it is stopped, or add its address to etcd.oldEndpoints in the inventory"
@@ -158,7 +158,7 @@ internal sealed class OldMembers(EtcdInventory etcd, EtcdSourceFacts source, Tim
     private static Finding Answers(Uri endpoint, string what) =>
         new(
             Severity.Critical,
-            "etcd.old-member-answers",
+            Codes.Etcd.OldMemberAnswers,
             EtcdPlanner.Text(endpoint),
             $"an old member still answers at {EtcdPlanner.Text(endpoint)} ({what})",
             "stop etcd there and keep its data; if the machine is unrelated, exclude it with etcd.oldEndpoints in the inventory"

@@ -60,7 +60,7 @@ internal sealed class OldWatch(RestorePlan plan, ExpectedState expected, Restore
     private static Finding Finding(string message) =>
         new(
             Severity.Critical,
-            "etcd.old-watch",
+            Codes.Etcd.OldWatch,
             "etcd",
             message,
             "restart everything that watches the cluster: API servers first, then controllers and kubelets"

@@ -21,13 +21,13 @@ internal static class PortRules
             yield return inPlace
                 ? new Finding(
                     Severity.Notice,
-                    "etcd.service-runs",
+                    Codes.Etcd.ServiceRuns,
                     survey.Member.Host,
                     $"an old {survey.Member.Name} is running on {survey.Member.Host}; fencing will stop it"
                 )
                 : new Finding(
                     Severity.Critical,
-                    "etcd.service-runs",
+                    Codes.Etcd.ServiceRuns,
                     survey.Member.Host,
                     $"etcd is already running on {survey.Member.Host}, as the service that {survey.Member.Name} would use",
                     "use `--in-place` to stop it and move its data aside; or stop it yourself, or choose other hosts"
@@ -64,7 +64,7 @@ internal static class PortRules
     private static Finding Taken(HostSurvey survey, string who, string address, string key) =>
         new(
             Severity.Critical,
-            "host.port-taken",
+            Codes.Host.PortTaken,
             survey.Member.Host,
             $"{who} listens on {address} of {survey.Member.Host} already",
             $"stop it (`ss -ltnp` on the host shows it), or give {survey.Member.Name} another port in its `{key}` in the inventory"

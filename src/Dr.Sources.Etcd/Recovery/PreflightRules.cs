@@ -10,16 +10,11 @@ namespace Dr.Sources.Etcd.Recovery;
 /// <summary>Checks a host's facts against its member's needs. Pure. A critical finding blocks a restore that would fail or do harm.</summary>
 internal static class PreflightRules
 {
-    /// <summary>The finding code for a data directory that cannot be renamed.</summary>
-    public const string DataMounted = "etcd.data-mounted";
-
     // 3.3 does not support --logger, and would exit right after the fence.
     private static readonly Version s_oldest = new(3, 4);
 
-    private const string DataPresent = "etcd.data-present";
-
     /// <summary>Whether the finding reports a data directory that is not empty.</summary>
-    public static bool IsOfData(Finding finding) => finding.Code is KeptData.Code or DataPresent;
+    public static bool IsOfData(Finding finding) => finding.Code is Codes.Etcd.DataKept or Codes.Etcd.DataPresent;
 
     public static IEnumerable<Finding> Evaluate(
         Inventory inventory,
@@ -78,7 +73,7 @@ internal static class PreflightRules
         {
             yield return new Finding(
                 Severity.Critical,
-                DataMounted,
+                Codes.Etcd.DataMounted,
                 name,
                 $"{directory} on {name} is a mount or a link, or contains a mount, but a restore must rename that directory",
                 $"set {key} in the inventory to a subfolder, or to a folder that contains no mount"
@@ -90,13 +85,13 @@ internal static class PreflightRules
             yield return inPlace
                 ? new Finding(
                     Severity.Notice,
-                    KeptData.Code,
+                    Codes.Etcd.DataKept,
                     name,
                     $"{directory} on {name} holds data, which will be kept as {directory}.before-RUN"
                 )
                 : new Finding(
                     Severity.Critical,
-                    DataPresent,
+                    Codes.Etcd.DataPresent,
                     name,
                     $"{directory} on {name} holds data already",
                     "use `--in-place` to stop etcd there and move its data aside, or choose other hosts"
@@ -111,7 +106,7 @@ internal static class PreflightRules
         {
             yield return new Finding(
                 Severity.Critical,
-                "etcd.version-old",
+                Codes.Etcd.VersionOld,
                 name,
                 $"etcd {old.Version} on {name} does not support all the flags that a restored member needs",
                 $"install etcd {s_oldest} or later there"
@@ -125,7 +120,7 @@ internal static class PreflightRules
         {
             yield return new Finding(
                 Severity.Critical,
-                "etcd.version-apart",
+                Codes.Etcd.VersionApart,
                 name,
                 tools.Suits(version)
                     ? $"etcd {tools.Version} on {name} is older than the source's {version}, and a snapshot cannot be downgraded"
@@ -141,7 +136,7 @@ internal static class PreflightRules
         {
             yield return new Finding(
                 Severity.Critical,
-                "etcd.second-unit",
+                Codes.Etcd.SecondUnit,
                 survey.Member.Host,
                 $"etcd.service on {survey.Member.Host} runs or is enabled, and would run beside {(inventory.RequiredEtcd.Runtime is null ? $"{inventory.RequiredEtcd.Unit}.service" : "the static pod")}",
                 "`systemctl disable --now etcd` there; or leave `etcd.unit` out of the inventory, if that is the old member"
@@ -161,7 +156,7 @@ internal static class PreflightRules
             {
                 yield return new Finding(
                     Severity.Critical,
-                    "host.disk-full",
+                    Codes.Host.DiskFull,
                     names,
                     $"{disk.Key} of {names} has {HumanText.Capacity(free)} free; {HumanText.Capacity(needed)} are needed (3 × the database for each member)",
                     "free space there, or choose another directory in the inventory"
@@ -179,7 +174,7 @@ internal static class PreflightRules
         {
             yield return new Finding(
                 Severity.Warning,
-                "host.memory-small",
+                Codes.Host.MemorySmall,
                 names,
                 $"{names} has {HumanText.Capacity(memory)} of memory; {HumanText.Capacity(wanted)} or more is advised (2 × the database for each member)",
                 "expect slow starts; add memory"
@@ -192,7 +187,7 @@ internal static class PreflightRules
         survey.Staging is { } space && space.FileSystem != survey.Facts!.FileSystem && space.FreeBytes < size
             ? new Finding(
                 Severity.Critical,
-                "host.disk-full",
+                Codes.Host.DiskFull,
                 survey.Member.Host,
                 $"{space.FileSystem} of {survey.Member.Host} has {HumanText.Capacity(space.FreeBytes)} free, and the snapshot of {HumanText.Capacity(size)} is sent there",
                 "free up space there, or set `directory` in the inventory to a folder on another disk"
@@ -208,7 +203,7 @@ internal static class PreflightRules
         {
             yield return new Finding(
                 Severity.Critical,
-                "etcd.user-missing",
+                Codes.Etcd.UserMissing,
                 "inventory",
                 "the snapshot has authentication on, and without a user the restored cluster could not be verified",
                 "set etcd.user (one with the root role) and etcd.passwordFile in the inventory"
@@ -232,7 +227,7 @@ internal static class PreflightRules
         {
             return new Finding(
                 Severity.Critical,
-                "etcd.quota-too-small",
+                Codes.Etcd.QuotaTooSmall,
                 "inventory",
                 exception.Message,
                 exception.Hint

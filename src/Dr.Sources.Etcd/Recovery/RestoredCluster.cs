@@ -105,7 +105,7 @@ internal sealed class RestoredCluster : IDisposable
                 .Where(member => member.Trouble is not null)
                 .Select(async member => new Finding(
                     Severity.Critical,
-                    "etcd.member-unhealthy",
+                    Codes.Etcd.MemberUnhealthy,
                     member.Entry.Name,
                     $"{member.Entry.Name} on {member.Entry.Host} is not healthy: {member.Trouble} "
                         + $"(log: {await LastWordsAsync(member, cancellationToken)})",

@@ -138,7 +138,7 @@ internal static class SetupPlanner
         group launch.Member.Host by (file, names: string.Join(", ", launch.Overrides!.Names)) into same
         select new Finding(
             Severity.Notice,
-            "etcd.unit-overridden",
+            Codes.Etcd.UnitOverridden,
             string.Join(", ", same),
             $"{same.Key.file} replaces the unit's command, to set {same.Key.names}",
             "put these settings into the unit's own configuration, then delete that file and run `systemctl daemon-reload`"
@@ -150,7 +150,7 @@ internal static class SetupPlanner
         group launch.Member.Name by true into members
         select new Finding(
             Severity.Notice,
-            "etcd.settings-unknown",
+            Codes.Etcd.SettingsUnknown,
             string.Join(", ", members),
             "the account, environment and configuration file of the old members are not known, so they are neither restored nor compared",
             "set etcd.runAs and etcd.extraArguments in the inventory; to record them in later points, set clusters[].etcd.ssh in dr.yaml"

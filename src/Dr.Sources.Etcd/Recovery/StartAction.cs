@@ -44,7 +44,7 @@ internal sealed class StartAction(HostSet hosts, TimeProvider clock) : IStepActi
                 "not started",
                 new Finding(
                     Severity.Critical,
-                    "etcd.member-not-started",
+                    Codes.Etcd.MemberNotStarted,
                     member.Name,
                     exception.Message,
                     exception.Hint

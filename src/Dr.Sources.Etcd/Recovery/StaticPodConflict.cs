@@ -32,7 +32,7 @@ internal static class StaticPodConflict
         return found.Split('\n')[0] is { Length: > 0 } manifest
             ? new Finding(
                 Severity.Critical,
-                "etcd.static-pod",
+                Codes.Etcd.StaticPod,
                 entry.Name,
                 $"{manifest} on {entry.Name} runs etcd as a static pod, and the inventory describes etcd as a systemd unit",
                 "for a kubeadm cluster, write the inventory with `dr-restore inventory`; for RKE2, follow runbooks/rke2-or-k3s-lost.md; otherwise move that manifest away"

@@ -25,7 +25,7 @@ internal static class UnmountedDisk
             {
                 return new Finding(
                     Severity.Critical,
-                    "host.disk-not-mounted",
+                    Codes.Host.DiskNotMounted,
                     host.Name,
                     $"{mount} is not mounted on {host.Name}, and would hide the restored files in {directory} once it is",
                     $"run `mount {mount}` there; if that disk is gone, remove its line in /etc/fstab or its mount unit, and run `systemctl daemon-reload`"

@@ -61,7 +61,7 @@ internal sealed class V2KeysAction(HostSet hosts, RestoreSetup setup, RestoreSou
             {
                 return new Finding(
                     Severity.Critical,
-                    "etcd.v2-differs",
+                    Codes.Etcd.V2Differs,
                     member.Entry.Name,
                     $"{member.Entry.Name} does not have {missing.Key} of the v2 store as it was captured",
                     "check its log and the network between the members"
@@ -75,7 +75,7 @@ internal sealed class V2KeysAction(HostSet hosts, RestoreSetup setup, RestoreSou
     private static Finding NotServed() =>
         new(
             Severity.Warning,
-            "etcd.v2-lost",
+            Codes.Etcd.V2Lost,
             "etcd",
             "the cluster kept keys in the v2 store, and the restored members do not serve it: flannel finds no network there",
             "restore with etcd 3.4 or 3.5, or let flannel keep its networks elsewhere (`--kube-subnet-mgr`)"

@@ -34,7 +34,7 @@ internal sealed class MemberPreflight(HostSet hosts, RestoreSetup setup)
             Findings =
             [
                 .. report.Findings.Where(finding =>
-                    finding.Code != PreflightRules.DataMounted || full.Contains(finding.Subject)
+                    finding.Code != Codes.Etcd.DataMounted || full.Contains(finding.Subject)
                 ),
             ],
         };
@@ -88,7 +88,7 @@ internal sealed class MemberPreflightAction(HostSet hosts, MemberPreflight prefl
         {
             yield return new Finding(
                 Severity.Warning,
-                "etcd.version-apart",
+                Codes.Etcd.VersionApart,
                 member.Name,
                 $"etcd {member.Tools.Version} is more than one minor version from the others' {version}",
                 "install the others' version there"

@@ -57,7 +57,7 @@ internal sealed class MemberVerifyAction(HostSet hosts, RestoreSetup setup) : IS
     private static IEnumerable<Finding> Differing(Survey survey, HashVerdict verdict) =>
         verdict.Differing.Select(hash => new Finding(
             Severity.Critical,
-            "etcd.hash-mismatch",
+            Codes.Etcd.HashMismatch,
             survey.Members.First(member => member.Id == hash.MemberId).Label,
             $"its keys at revision {hash.Revision} differ from the majority's ({hash.Hash:x8} instead of {verdict.Agreed.Hash:x8})",
             "its data is damaged; replace it too: `dr-restore replace MEMBER --in-place --inventory FILE`"
@@ -75,7 +75,7 @@ internal sealed class MemberVerifyAction(HostSet hosts, RestoreSetup setup) : IS
             )
             .Select(member => new Finding(
                 Severity.Warning,
-                "etcd.member-unknown",
+                Codes.Etcd.MemberUnknown,
                 member.Label,
                 $"the cluster lists {member.Label}, and the inventory does not",
                 "remove it if it is a leftover: `etcdctl member remove`; else add it to the inventory"

@@ -79,14 +79,14 @@ internal sealed class PeerConnectivity(HostSet hosts, IReadOnlyList<EtcdMemberEn
         return outcome == PortOutcome.Unmeasured
             ? new Finding(
                 Severity.Warning,
-                "network.unmeasured",
+                Codes.Network.Unmeasured,
                 peer.IdnHost,
                 $"{place} could not be tested from {callers}: {detail}",
                 "test it by hand; a check that could not run does not count as passed"
             )
             : new Finding(
                 Severity.Critical,
-                "network.port-blocked",
+                Codes.Network.PortBlocked,
                 peer.IdnHost,
                 $"{place} cannot be reached from {callers}: {detail}",
                 $"allow the port on {peer.IdnHost} (`nft list ruleset`, `iptables -S`, `firewall-cmd --list-all`) and in any firewall in between"

@@ -113,7 +113,7 @@ internal sealed class BundleCollector(IHost host)
                 new Finding(
                     // Not a warning: a site may use ACLs to let the backup read the keys, and would be warned every night.
                     Severity.Notice,
-                    "keys.access-list",
+                    Codes.Keys.AccessList,
                     bundle.Name,
                     $"on {host.Name} these files have ACLs, which are not restored: {string.Join(", ", listed)}",
                     "grant access to a group instead (`chgrp`, `chmod`), or set the ACLs again after a restore (`setfacl`)"

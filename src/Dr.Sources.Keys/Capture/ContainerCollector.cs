@@ -39,7 +39,7 @@ internal sealed class ContainerCollector(IHost host)
                 unread.Add(
                     new Finding(
                         Severity.Critical,
-                        "keys.container-unread",
+                        Codes.Keys.ContainerUnread,
                         $"{bundle.Name}: {container}",
                         $"cannot inspect the Docker container {container} on {host.Name}: {exception.Message}",
                         "make sure that Docker is running there and that the account may use it, for example with ssh.sudo: true"

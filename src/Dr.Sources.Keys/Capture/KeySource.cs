@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.Capture;
+using Dr.Findings;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Manifests;
 using Dr.Runs;
@@ -57,7 +58,7 @@ public sealed class KeySource(
                     collected.Findings,
                     [
                         .. collected
-                            .Findings.Where(finding => finding.Code == KeySurvey.NotCollected)
+                            .Findings.Where(finding => finding.Code == Codes.Keys.NotCollected)
                             .Select(finding => new LeftOut($"{KeyFacts.Artifact(finding.Subject)}", finding.Message)),
                         .. collected.Facts.Escrow.Select(KeptElsewhere),
                     ],

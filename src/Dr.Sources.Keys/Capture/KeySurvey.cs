@@ -17,9 +17,6 @@ internal sealed class KeySurvey(
     string ssh
 )
 {
-    /// <summary>The finding code for a bundle that could not be read.</summary>
-    public const string NotCollected = "keys.not-collected";
-
     /// <param name="previous">The previous point's facts, if any.</param>
     public async Task<CollectedKeys> RunAsync(KeyFacts? previous, CancellationToken cancellationToken)
     {
@@ -56,7 +53,13 @@ internal sealed class KeySurvey(
         }
         catch (DrException exception) when (exception.Code != ErrorCode.Cancelled)
         {
-            var failure = new Finding(Severity.Critical, NotCollected, bundle.Name, exception.Message, exception.Hint);
+            var failure = new Finding(
+                Severity.Critical,
+                Codes.Keys.NotCollected,
+                bundle.Name,
+                exception.Message,
+                exception.Hint
+            );
             return new CollectedBundle(bundle, [], [], failure);
         }
     }
@@ -89,7 +92,7 @@ internal sealed class KeySurvey(
             .Outside(bundle.Files)
             .Select(link => new Finding(
                 Severity.Warning,
-                "keys.link-outside",
+                Codes.Keys.LinkOutside,
                 $"{bundle.Bundle.Name}: {link.Path}",
                 $"{link.Path} on {bundle.Bundle.Host} is a link to {link.Target}, which is not in the bundle",
                 $"add {link.Target} to the bundle's paths"

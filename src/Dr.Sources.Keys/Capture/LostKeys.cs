@@ -26,7 +26,7 @@ internal static partial class LostKeys
             where IsLost(key.File, [.. files])
             select new Finding(
                 Severity.Warning,
-                "keys.gone",
+                Codes.Keys.Gone,
                 $"{key.Bundle.Name}: {key.File.Path}",
                 $"the key in {key.File.Path} on {host ?? key.Bundle.Host} is no longer captured; it was in {key.Point.Id}",
                 host is null

@@ -28,7 +28,7 @@ public static class UnprotectedAuthorities
             where !copies.Any(copy => keys.Contains(copy.PublicKey)) && !facts.IsKeptElsewhere(copies.Key)
             select new Finding(
                 Severity.Warning,
-                "keys.authority-unkept",
+                Codes.Keys.AuthorityUnkept,
                 copies.First().Path,
                 $"the private key of the CA {copies.Key} is in no bundle, or has a passphrase: without it, a restored cluster cannot get certificates for new addresses",
                 $"add the key file to a bundle (it is often on an etcd host); if it is kept elsewhere, declare it under clusters[].keys.escrow in dr.yaml, with `{copies.Key}` in `what`"

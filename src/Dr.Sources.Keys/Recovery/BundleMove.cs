@@ -16,9 +16,6 @@ namespace Dr.Sources.Keys.Recovery;
 /// <param name="random">For serial numbers.</param>
 public sealed class BundleMove(IReadOnlyDictionary<string, string> addresses, DateTimeOffset now, IRandomSource random)
 {
-    /// <summary>The finding code for a certificate that keeps an old address.</summary>
-    public const string NotRenewed = "keys.not-renewed";
-
     private readonly Regex? _names = addresses.Count == 0 ? null : WholeWords(addresses.Keys);
 
     /// <param name="files">The files of all bundles: a certificate's CA may be in a different one.</param>
@@ -78,7 +75,7 @@ public sealed class BundleMove(IReadOnlyDictionary<string, string> addresses, Da
             findings.Add(
                 new Finding(
                     Severity.Warning,
-                    NotRenewed,
+                    Codes.Keys.NotRenewed,
                     file.Path,
                     $"{file.Path} is for an address that has changed, and its CA ({chain[0].Issuer}) has expired or is in no bundle with its private key",
                     "have that CA issue a certificate for the new address, and install it before the service starts"

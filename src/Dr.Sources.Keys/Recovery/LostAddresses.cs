@@ -29,7 +29,7 @@ public static class LostAddresses
     private static Finding Reported(BundleFile file, string found) =>
         new(
             Severity.Warning,
-            "keys.lost-address",
+            Codes.Keys.LostAddress,
             file.Path,
             $"{file.Path} refers to {found} of the captured cluster, which no host in the inventory has",
             "map it under keys.addresses in the inventory with `OLD: NEW`, or keep it with `OLD: OLD`; "

@@ -171,7 +171,7 @@ internal sealed class PlaceAction(HostSet hosts, OpenedBundles bundles) : IStepA
     private static Finding Unowned(HostEntry entry, IEnumerable<string> paths) =>
         new(
             Severity.Warning,
-            "keys.unknown-owner",
+            Codes.Keys.UnknownOwner,
             entry.Name,
             $"{entry.Name} does not know the owner of {string.Join(", ", paths)}",
             "create the account there, then chown the files to it"

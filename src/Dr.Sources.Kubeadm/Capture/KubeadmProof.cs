@@ -49,7 +49,7 @@ public sealed class KubeadmProof(TimeProvider clock, IRandomSource random)
     private static Finding Incomplete(string what) =>
         new(
             Severity.Critical,
-            "kubeadm.incomplete",
+            Codes.Kubeadm.Incomplete,
             RestoreParts.Kubeadm,
             $"the cluster cannot be rebuilt from this point: it lacks {what}",
             "fix what `dr-service check` reports for kubeadm, then take a new backup"

@@ -128,7 +128,7 @@ public sealed class KubeadmReader(TimeProvider clock, IRandomSource random)
     private static Finding Skipped((string Host, DrException Error) failure) =>
         new(
             Severity.Notice,
-            "kubeadm.control-plane-skipped",
+            Codes.Kubeadm.ControlPlaneSkipped,
             failure.Host,
             $"another control plane was read instead: {failure.Error.Message}",
             failure.Error.Hint

@@ -94,7 +94,7 @@ internal sealed class MachineReader(Func<string, IHost> login)
             new NodeReading(node, [], []),
             new Finding(
                 Severity.Notice,
-                "kubeadm.node-unread",
+                Codes.Kubeadm.NodeUnread,
                 node.Name,
                 $"its own settings and files are not captured: {failure!.Message}",
                 "let Dr log in to that machine as to the control planes (kubeadm.ssh in dr.yaml)"

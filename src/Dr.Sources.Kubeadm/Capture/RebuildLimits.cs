@@ -7,8 +7,6 @@ namespace Dr.Sources.Kubeadm.Capture;
 /// <summary>Finds what a rebuild of this cluster leaves to the operator. Pure.</summary>
 public static class RebuildLimits
 {
-    public const string Code = "kubeadm.manual-step";
-
     public static IEnumerable<Finding> Of(KubeadmMaterial material)
     {
         var (cluster, files) = material;
@@ -56,5 +54,5 @@ public static class RebuildLimits
     }
 
     private static Finding Limit(string subject, string message, string hint) =>
-        new(Severity.Notice, Code, subject, message, hint);
+        new(Severity.Notice, Codes.Kubeadm.ManualStep, subject, message, hint);
 }

@@ -53,19 +53,19 @@ internal sealed class ClusterHealth(
             .. Report(
                 ControlPlanePods,
                 Severity.Critical,
-                "kubeadm.control-plane-not-ready",
+                Codes.Kubeadm.ControlPlaneNotReady,
                 name => $"read `kubectl -n kube-system logs {name}`, or /var/log/pods on its machine"
             ),
             .. Report(
                 Nodes,
                 Severity.Critical,
-                "kubeadm.node-not-ready",
+                Codes.Kubeadm.NodeNotReady,
                 name => $"read `journalctl -u kubelet` on {name}"
             ),
             .. Report(
                 Workloads,
                 Severity.Warning,
-                "kubeadm.workload-not-ready",
+                Codes.Kubeadm.WorkloadNotReady,
                 name => $"read `kubectl -n {name.Split('/')[1]} describe pods`"
             ),
         ];

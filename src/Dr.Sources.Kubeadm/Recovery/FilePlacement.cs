@@ -39,7 +39,7 @@ internal sealed class FilePlacement(KubeadmSession session, StepContext context)
                 .Split('\n', StringSplitOptions.RemoveEmptyEntries)
                 .Select(path => new Finding(
                     Severity.Notice,
-                    "kubeadm.file-kept",
+                    Codes.Kubeadm.FileKept,
                     context.Step.Host!,
                     $"{path} on {context.Step.Host} differs from the captured file, and was left as it is",
                     "`dr-restore ls POINT kubeadm` lists the captured files"

@@ -22,7 +22,7 @@ internal sealed class IsolateAction(KubeadmSession session) : IStepAction
     public static Finding NotIsolated(string subject, string reason) =>
         new(
             Severity.Critical,
-            Acceptance.NotIsolated,
+            Codes.Rehearsal.NotIsolated,
             subject,
             $"the workloads of this rehearsal could reach production: {reason}",
             "fix the cause, or isolate the network of these machines yourself; kubeadm.rehearsalEgress in the inventory allows addresses"

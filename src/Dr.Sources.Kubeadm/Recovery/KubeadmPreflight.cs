@@ -65,7 +65,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
         }
         catch (HostException exception)
         {
-            return ([Refusal("host.unmeasured", host, exception.Message, exception.Hint + host.WayWithout)], null);
+            return ([Refusal(Codes.Host.Unmeasured, host, exception.Message, exception.Hint + host.WayWithout)], null);
         }
     }
 
@@ -80,7 +80,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
         foreach (var program in missing.OfType<string>())
         {
             yield return Refusal(
-                "kubeadm.tools-missing",
+                Codes.Kubeadm.ToolsMissing,
                 host,
                 $"{host.Name} has no {program}",
                 "install a container runtime, the kubelet and kubeadm, as for `kubeadm init`"
@@ -90,7 +90,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
         if (survey.IsJoined && KubeadmSteps.IsControlPlane(host) && !InPlace)
         {
             yield return Refusal(
-                "kubeadm.node-in-use",
+                Codes.Kubeadm.NodeInUse,
                 host,
                 $"{host.Name} is already a node of a cluster",
                 "check the address, and add `--in-place` to reuse a control plane of this cluster; only if no cluster needs the machine, run `kubeadm reset` there, which deletes its etcd data and keys"
@@ -114,7 +114,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
         )
         {
             yield return Refusal(
-                "kubeadm.other-version",
+                Codes.Kubeadm.OtherVersion,
                 host,
                 $"{host.Name} has kubeadm {kubeadm} and kubelet {kubelet}, and the cluster is {cluster.KubernetesVersion}",
                 $"install kubeadm and the kubelet {wanted} there"
@@ -127,7 +127,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
         )
         {
             yield return Refusal(
-                "kubeadm.node-in-use",
+                Codes.Kubeadm.NodeInUse,
                 host,
                 $"{host.Name} has the certificate authority of another cluster",
                 "check the address; if that cluster no longer needs the machine, run `kubeadm reset` there"
@@ -137,7 +137,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
         if (survey.HasSwap && !survey.IsJoined && !node.AllowsSwap)
         {
             yield return Refusal(
-                "kubeadm.swap-on",
+                Codes.Kubeadm.SwapOn,
                 host,
                 $"{host.Name} has swap, and the cluster's kubelet does not start with it",
                 "run `swapoff -a` there, and remove the swap from /etc/fstab"
@@ -153,7 +153,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
         {
             var image = node.ControlPlane.Component(StaticPod.Etcd).Image;
             yield return Refusal(
-                "kubeadm.image-missing",
+                Codes.Kubeadm.ImageMissing,
                 host,
                 $"containerd on {host.Name} does not have {image}, which holds the tool that restores the snapshot",
                 $"run `ctr -n k8s.io images pull {image}` there; with another runtime, set kubeadm.etcdutl in the inventory"
@@ -175,7 +175,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
                 inventory.Hosts.Where(KubeadmSteps.IsControlPlane).Select(plane => plane.Address)
             );
             yield return Refusal(
-                "kubeadm.endpoint-wrong",
+                Codes.Kubeadm.EndpointWrong,
                 host,
                 $"on {host.Name} the control-plane endpoint {opened.Endpoint} "
                     + (
@@ -202,7 +202,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
         if (survey.IsJoined && !KubeadmSteps.IsControlPlane(host) && (!InPlace || isReal))
         {
             yield return Refusal(
-                "kubeadm.node-in-use",
+                Codes.Kubeadm.NodeInUse,
                 host,
                 $"{host.Name} is already a node, and a rehearsal would take it out of its cluster",
                 "remove it from the inventory; only if no cluster needs the machine, run `kubeadm reset` there"
@@ -224,7 +224,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
             [
                 new Finding(
                     Severity.Critical,
-                    "kubeadm.tools-missing",
+                    Codes.Kubeadm.ToolsMissing,
                     "inventory",
                     $"{tool} does not exist on this machine",
                     "correct kubeadm.etcdutl in the inventory"

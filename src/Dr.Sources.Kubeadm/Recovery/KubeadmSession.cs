@@ -109,7 +109,7 @@ internal sealed class KubeadmSession
     public static Finding NodeFailed(RestorePlan plan, string host, DrException error) =>
         new(
             Severity.Critical,
-            "kubeadm.node-failed",
+            Codes.Kubeadm.NodeFailed,
             host,
             error.Message,
             $"{error.Hint}; then run `dr-restore resume {plan.Run}`"

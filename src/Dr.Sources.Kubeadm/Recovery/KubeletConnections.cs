@@ -47,7 +47,7 @@ internal sealed class KubeletConnections(KubeadmSession session, ApiClient api)
         {
             return new Finding(
                 Severity.Critical,
-                "kubeadm.kubelet-unreachable",
+                Codes.Kubeadm.KubeletUnreachable,
                 node,
                 $"`kubectl logs` and `kubectl exec` fail on {node}: {exception.Message}",
                 "check port 10250 of that machine, and approve its serving certificate if `kubectl get csr` shows one as Pending"

@@ -59,7 +59,7 @@ internal static class OldAddresses
             .. uses.GroupBy(use => use.Address, use => use.Name)
                 .Select(names => new Finding(
                     Severity.Notice,
-                    "kubeadm.old-address",
+                    Codes.Kubeadm.OldAddress,
                     names.Key,
                     $"the old address {names.Key} is still in {string.Join(", ", names.Take(MaxNames))}"
                         + (names.Count() > MaxNames ? $" and {names.Count() - MaxNames} more" : ""),

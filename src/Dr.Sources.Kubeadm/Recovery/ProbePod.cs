@@ -49,7 +49,7 @@ internal sealed class ProbePod(KubeadmSession session, ApiClient api)
                 ProbeResult.NotChecked,
                 new Finding(
                     Severity.Warning,
-                    "kubeadm.probe-not-checked",
+                    Codes.Kubeadm.ProbeNotChecked,
                     "probe",
                     "scheduling, DNS and Services were not checked: no ready machine of the inventory has a pause image",
                     "set kubeadm.probeImage in the inventory to an image with sh and nc"
@@ -65,7 +65,7 @@ internal sealed class ProbePod(KubeadmSession session, ApiClient api)
                 ProbeResult.Failed,
                 new Finding(
                     Severity.Critical,
-                    "kubeadm.probe-failed",
+                    Codes.Kubeadm.ProbeFailed,
                     "probe",
                     $"a new pod with the image {image} failed: {problem}",
                     "check the network plugin, kube-proxy and CoreDNS: `kubectl get pods -A`"

@@ -74,7 +74,7 @@ internal sealed partial class ReconfigureAction(KubeadmSession session) : IStepA
         {
             yield return new Finding(
                 Severity.Notice,
-                "kubeadm.new-addresses",
+                Codes.Kubeadm.NewAddresses,
                 "dr.yaml",
                 $"the cluster has control planes at new addresses: {string.Join(", ", added)}",
                 "update etcd.endpoints and kubeadm.controlPlanes in dr.yaml"

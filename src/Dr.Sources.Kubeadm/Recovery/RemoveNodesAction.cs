@@ -15,8 +15,6 @@ namespace Dr.Sources.Kubeadm.Recovery;
 /// <summary>Deletes the nodes that were lost, and their pods, so that controllers create the pods elsewhere.</summary>
 internal sealed class RemoveNodesAction(KubeadmSession session) : IStepAction
 {
-    private const string RemovedCode = "kubeadm.node-removed";
-    private const string DisconnectedCode = "kubeadm.node-disconnected";
     private const string KubeletScript = """timeout 5 bash -c ': </dev/tcp/$0/10250' "$1" """;
     private const string ReportName = "removed-nodes.json";
 
@@ -45,7 +43,7 @@ internal sealed class RemoveNodesAction(KubeadmSession session) : IStepAction
         && pod.Annotation("kubernetes.io/config.mirror") is null
             ? new Finding(
                 Severity.Warning,
-                "kubeadm.pod-lost",
+                Codes.Kubeadm.PodLost,
                 $"{state.Namespace}/{state.Name}",
                 $"the pod {state.Namespace}/{state.Name} was deleted with the node {state.Node}, and no controller recreates it",
                 "create it again if it is needed; `dr-restore ls POINT objects` lists the exported objects"
@@ -79,7 +77,7 @@ internal sealed class RemoveNodesAction(KubeadmSession session) : IStepAction
             string.Join(
                 ", ",
                 removed
-                    .Where(finding => finding.Code == RemovedCode)
+                    .Where(finding => finding.Code == Codes.Kubeadm.NodeRemoved)
                     .Select(finding => finding.Subject)
                     .DefaultIfEmpty("none")
             ) + (survivors.Count == 0 ? "" : $"; still running: {string.Join(", ", survivors)}"),
@@ -111,7 +109,9 @@ internal sealed class RemoveNodesAction(KubeadmSession session) : IStepAction
     )
     {
         var (file, pods) = (Path.Combine(context.Folder, ReportName), new List<JsonObject>());
-        var findings = (context.Before?.Findings ?? []).Where(finding => finding.Code != DisconnectedCode).ToList();
+        var findings = (context.Before?.Findings ?? [])
+            .Where(finding => finding.Code != Codes.Kubeadm.NodeDisconnected)
+            .ToList();
         findings.AddRange(
             File.Exists(file)
                 ? JsonSerializer.Deserialize<List<Finding>>(
@@ -161,7 +161,7 @@ internal sealed class RemoveNodesAction(KubeadmSession session) : IStepAction
     private static Finding Removed(ClusterNode node, bool isRunning) =>
         new(
             isRunning ? Severity.Warning : Severity.Notice,
-            RemovedCode,
+            Codes.Kubeadm.NodeRemoved,
             node.Name,
             $"the node {node.Name} ({node.Address}) and its pods were deleted"
                 + (isRunning ? ", although its kubelet is running" : ""),
@@ -177,7 +177,7 @@ internal sealed class RemoveNodesAction(KubeadmSession session) : IStepAction
     private static Finding Dropped(string node) =>
         new(
             Severity.Warning,
-            DisconnectedCode,
+            Codes.Kubeadm.NodeDisconnected,
             node,
             $"{node} joined after the point, so the restored cluster does not have it; its containers may still be running",
             "restart its kubelet, which registers the node again, and resume the run; or run `kubeadm reset` there"
@@ -186,7 +186,7 @@ internal sealed class RemoveNodesAction(KubeadmSession session) : IStepAction
     private static Finding Disconnected(ClusterNode node) =>
         new(
             Severity.Critical,
-            DisconnectedCode,
+            Codes.Kubeadm.NodeDisconnected,
             node.Name,
             $"the kubelet of {node.Name} ({node.Address}) is running, but sends no heartbeat; the node and its pods were kept",
             "set the server in its /etc/kubernetes/kubelet.conf to the new endpoint and restart the kubelet, or shut the machine down; then resume the run"

@@ -38,7 +38,7 @@ internal sealed class RestoreWebhooksAction(KubeadmSession session) : IStepActio
                 findings.Add(
                     new Finding(
                         Severity.Warning,
-                        "kubeadm.webhook-down",
+                        Codes.Kubeadm.WebhookDown,
                         hook.Configuration,
                         $"the webhook {hook.Name} rejects every request that it matches: its Service {hook.Namespace}/{hook.Service} has no ready endpoint",
                         $"read `kubectl -n {hook.Namespace} describe pods`, fix the cause, and resume the run"

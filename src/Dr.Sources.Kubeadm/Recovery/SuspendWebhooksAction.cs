@@ -34,7 +34,7 @@ internal sealed class SuspendWebhooksAction(KubeadmSession session) : IStepActio
             [
                 .. names.Select(name => new Finding(
                     Severity.Notice,
-                    "kubeadm.webhook-suspended",
+                    Codes.Kubeadm.WebhookSuspended,
                     name,
                     $"during the restore, {name} was not called for Dr, the nodes and the control plane, nor for the controllers and pods in {string.Join(", ", spaces)}",
                     "if it must check or change the pods in those namespaces, restart them"

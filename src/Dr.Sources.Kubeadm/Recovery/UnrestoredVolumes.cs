@@ -41,7 +41,7 @@ internal static class UnrestoredVolumes
         var path = volume.TextAt("spec", "hostPath", "path") ?? volume.TextAt("spec", "local", "path");
         return new Finding(
             Severity.Warning,
-            "kubeadm.volume-not-restored",
+            Codes.Kubeadm.VolumeNotRestored,
             name,
             $"the data of the PersistentVolume {name}{claim} was not restored"
                 + (

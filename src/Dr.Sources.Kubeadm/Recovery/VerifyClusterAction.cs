@@ -163,7 +163,7 @@ internal sealed class VerifyClusterAction(KubeadmSession session) : IStepAction
                 null,
                 new Finding(
                     Severity.Critical,
-                    "kubeadm.secrets-unreadable",
+                    Codes.Kubeadm.SecretsUnreadable,
                     "secrets",
                     exception.Message,
                     "check the EncryptionConfiguration of the API servers, and the KMS if it names one"

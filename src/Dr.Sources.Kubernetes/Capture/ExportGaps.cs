@@ -19,7 +19,7 @@ internal static class ExportGaps
                 : $"run `kubectl get {type.Name} --all-namespaces`, and check the type's conversion webhook or APIService";
         var plain = new Finding(
             Severity.Warning,
-            ObjectsFacts.UnlistedCode,
+            Codes.Objects.TypeUnlisted,
             type.Name,
             $"cannot be listed (HTTP {refusal.Status?.Code}), so its objects are not exported",
             hint
@@ -36,14 +36,14 @@ internal static class ExportGaps
         return ResourceType.GroupOf(api) is "metrics.k8s.io" or "custom.metrics.k8s.io" or "external.metrics.k8s.io"
             ? new Finding(
                 Severity.Notice,
-                "objects.api-down",
+                Codes.Objects.ApiDown,
                 api,
                 "is down; it stores nothing, so nothing is missing",
                 Hint
             )
             : new Finding(
                 Severity.Warning,
-                ObjectsFacts.UnlistedCode,
+                Codes.Objects.TypeUnlisted,
                 api,
                 "is down, so its objects are not exported",
                 Hint

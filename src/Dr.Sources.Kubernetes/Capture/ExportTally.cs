@@ -82,7 +82,7 @@ internal sealed class ExportTally
     private static Finding Gone(string type) =>
         new(
             Severity.Notice,
-            "objects.type-gone",
+            Codes.Objects.TypeGone,
             type,
             "the type was deleted during the export, so the point has none of its objects",
             "no action is needed if its definition was deleted on purpose"
@@ -92,7 +92,7 @@ internal sealed class ExportTally
     private static Finding OfLeaks(LeakKind kind, LeakOutcome outcome, long count) =>
         new(
             outcome == LeakOutcome.Reported ? Severity.Warning : Severity.Notice,
-            Leak.FindingCode,
+            Codes.Objects.Leak,
             kind.Code,
             outcome switch
             {
@@ -107,7 +107,7 @@ internal sealed class ExportTally
     private static Finding Apart(int count) =>
         new(
             Severity.Notice,
-            "objects.apart",
+            Codes.Objects.Apart,
             "kustomize",
             $"{count} objects have content that kustomize cannot preserve; they are in the deployment's folder apart",
             "apply them with kubectl apply -f; see docs/reference/objects.md for the causes"

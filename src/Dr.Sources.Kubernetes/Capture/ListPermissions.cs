@@ -78,7 +78,7 @@ internal static class ListPermissions
     private static Finding MayReadSecrets(ApiClient client) =>
         new(
             Severity.Notice,
-            "objects.may-read-secrets",
+            Codes.Objects.MayReadSecrets,
             ClusterErrorMap.Name(client.Server),
             "this account could read Secrets; Dr never requests them, and an account without that permission is safer",
             "use an account with the role that `dr-service rbac` prints"

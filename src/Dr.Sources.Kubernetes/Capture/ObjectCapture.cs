@@ -22,7 +22,7 @@ internal sealed class ObjectCapture(
 {
     private static readonly Finding s_notCommitted = new(
         Severity.Warning,
-        "objects.git-skipped",
+        Codes.Objects.GitSkipped,
         "git",
         "the export is incomplete, so the git trees were left unchanged",
         "make every type listable; the next complete export is committed"
@@ -40,7 +40,7 @@ internal sealed class ObjectCapture(
         if (commits is not null)
         {
             // why: a commit would delete the objects that could not be listed, and a GitOps tool would then delete them in the cluster
-            var isPartial = findings.Exists(finding => finding.Code == ObjectsFacts.UnlistedCode);
+            var isPartial = findings.Exists(finding => finding.Code == Codes.Objects.TypeUnlisted);
             findings.AddRange(isPartial ? [s_notCommitted] : await commits.CommitAsync(Message(), cancellationToken));
         }
 

@@ -1,6 +1,7 @@
 using Dr.Capture;
 using Dr.Catalogs;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
@@ -36,7 +37,7 @@ public sealed record ObjectOptions(ClusterConnectionOptions Connection, ObjectCa
     }
 
     internal static SourceIdentity Identity { get; } =
-        new(RestoreParts.Objects, "clusterUid", "Kubernetes cluster", "objects.other-cluster");
+        new(RestoreParts.Objects, "clusterUid", "Kubernetes cluster", Codes.Objects.OtherCluster);
 
     public string Name => RestoreParts.Objects;
 

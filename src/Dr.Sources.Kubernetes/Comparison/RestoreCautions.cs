@@ -14,21 +14,21 @@ public static class RestoreCautions
         {
             "volumesnapshots.snapshot.storage.k8s.io" => new Finding(
                 Severity.Warning,
-                "objects.volume-snapshot",
+                Codes.Objects.VolumeSnapshot,
                 $"{name}",
                 "is not restored: creating it again would take a new snapshot under the old name",
                 "if the storage system still has the snapshot, import it as a pre-provisioned VolumeSnapshotContent"
             ),
             "persistentvolumeclaims" when DataSourceOf(content, inventory) is { } source => new Finding(
                 Severity.Warning,
-                "objects.claim-data-source",
+                Codes.Objects.ClaimDataSource,
                 $"{name}",
                 $"will be filled from {source.TextAt("kind")} {source.TextAt("name")}: it stays pending without that, and does not get its later data",
                 "provide the data source, or create the claim again without it and restore its data by other means"
             ),
             "clusters.management.cattle.io" or "clusters.provisioning.cattle.io" => new Finding(
                 Severity.Warning,
-                "objects.rancher-state",
+                Codes.Objects.RancherState,
                 $"{name}",
                 "Rancher 2 keeps this cluster's credentials and state in Secrets, tokens and status; from the manifest alone it may provision the cluster again",
                 "restore the etcd snapshot instead, or keep Rancher stopped until you have restored its own backup"

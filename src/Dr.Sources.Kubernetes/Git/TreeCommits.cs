@@ -94,7 +94,7 @@ internal sealed class TreeCommits(GitFolders folders, ClusterName cluster, Strea
     private static Finding Failed(Exception e) =>
         new(
             Severity.Warning,
-            "objects.git-failed",
+            Codes.Objects.GitFailed,
             "git",
             $"the trees could not be committed: {e.Message}",
             e is DrException known ? known.Hint : "check space and permissions of the folders under objects.git"

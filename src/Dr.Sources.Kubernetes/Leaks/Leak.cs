@@ -10,8 +10,6 @@ namespace Dr.Sources.Kubernetes.Leaks;
 /// </param>
 public sealed record Leak(ObjectName Object, string Path, LeakKind Kind, string Digest, LeakOutcome Outcome)
 {
-    public const string FindingCode = "objects.leak";
-
     public Finding ToFinding() =>
         new(
             Outcome switch
@@ -20,7 +18,7 @@ public sealed record Leak(ObjectName Object, string Path, LeakKind Kind, string 
                 LeakOutcome.Reported => Severity.Warning,
                 _ => Severity.Notice,
             },
-            FindingCode,
+            Codes.Objects.Leak,
             Object.ToString(),
             $"{Path} looks like a secret ({Kind.Code}, digest {Digest}…): {Done}",
             Outcome == LeakOutcome.AnnotationDropped

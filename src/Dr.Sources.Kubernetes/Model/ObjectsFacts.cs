@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Manifests;
 
 namespace Dr.Sources.Kubernetes.Model;
@@ -8,9 +9,6 @@ namespace Dr.Sources.Kubernetes.Model;
 public sealed record ObjectsFacts
 {
     public const string SourceName = "objects";
-
-    /// <summary>Code of the finding that names a type or an API group whose objects could not be listed.</summary>
-    public const string UnlistedCode = "objects.type-unlisted";
 
     /// <summary>The one artifact: a tar, see <see cref="Archive.ObjectArchiveWriter"/>.</summary>
     public static ArtifactName Archive { get; } = ArtifactName.Parse("objects/objects.tar");

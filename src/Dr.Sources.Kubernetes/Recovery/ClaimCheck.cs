@@ -10,9 +10,6 @@ namespace Dr.Sources.Kubernetes.Recovery;
 /// <summary>Reports claims that were bound at the backup, and that the run created without their data.</summary>
 public sealed class ClaimCheck(ApiClient client, ObjectsInventory inventory, RestoreSource source)
 {
-    public const string EmptyCode = "objects.claim-empty";
-    public const string UnboundCode = "objects.claim-unbound";
-
     public async Task<IReadOnlyList<Finding>> RunAsync(StagedObjects staged, CancellationToken cancellationToken)
     {
         var findings = new List<Finding?>();
@@ -37,7 +34,7 @@ public sealed class ClaimCheck(ApiClient client, ObjectsInventory inventory, Res
     private Finding Empty(ObjectName claim) =>
         new(
             Severity.Warning,
-            EmptyCode,
+            Codes.Objects.ClaimEmpty,
             $"{claim}",
             "asks for a new, empty volume: its files are not restored",
             source is RestoreSource.FromPoint { Point: { HasSharedData: true } point }
@@ -96,7 +93,7 @@ public sealed class ClaimCheck(ApiClient client, ObjectsInventory inventory, Res
         Finding Unbound(string why, string hint) =>
             new(
                 Severity.Warning,
-                UnboundCode,
+                Codes.Objects.ClaimUnbound,
                 $"{claim}",
                 $"waits for the PersistentVolume {volume}, which {why}",
                 hint

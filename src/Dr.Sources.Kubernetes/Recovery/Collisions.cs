@@ -11,8 +11,6 @@ namespace Dr.Sources.Kubernetes.Recovery;
 /// <summary>Finds the addresses and routes of restored objects that other objects of a running cluster have.</summary>
 internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInventory inventory, bool isSameCluster)
 {
-    public const string Code = "objects.collision";
-
     // Of Kubernetes, the Gateway API, OpenShift, Traefik, Istio and Contour.
     private static readonly HashSet<string> s_routes =
     [
@@ -200,7 +198,7 @@ internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInven
     }
 
     private void Add(Severity severity, SelectedObject item, string message, string hint) =>
-        Findings.Add(new Finding(severity, Code, $"{item.Name}", message, hint));
+        Findings.Add(new Finding(severity, Codes.Objects.Collision, $"{item.Name}", message, hint));
 
     private sealed record Allocation(ObjectName Name, string? ClusterIP, IReadOnlyList<string> NodePorts)
     {

@@ -30,7 +30,7 @@ internal sealed class Gates(ApiClient client, ObjectsInventory inventory)
             var parked = inventory.Webhooks == GateMode.Park && !mayFail;
             var finding = new Finding(
                 parked ? Severity.Warning : Severity.Notice,
-                parked ? "objects.parked" : "objects.gate-not-ready",
+                parked ? Codes.Objects.Parked : Codes.Objects.GateNotReady,
                 $"{name}",
                 $"{(parked ? "was not written" : "was written")}: {why}",
                 parked

@@ -90,7 +90,7 @@ internal sealed class LoadAction(TargetCluster target, RestoreSource source) : I
             [
                 new Finding(
                     Severity.Notice,
-                    "objects.merged",
+                    Codes.Objects.Merged,
                     "objects",
                     $"{load.Merged} were merged into the existing objects, because server-side apply rejected them"
                 ),

@@ -9,8 +9,6 @@ namespace Dr.Sources.Kubernetes.Recovery;
 /// <summary>Finds Helm releases that have a later revision in the target than the restored one. A restore deletes nothing, so that stays current.</summary>
 internal sealed class NewerReleases(ApiClient client)
 {
-    public const string Code = "objects.newer-release";
-
     public async Task<List<Finding>> FindAsync(DecodedObjects decoded, CancellationToken cancellationToken)
     {
         var findings = new List<Finding>();
@@ -49,7 +47,7 @@ internal sealed class NewerReleases(ApiClient client)
     private static Finding Newer(string space, string name, int restored, int newest) =>
         new(
             Severity.Warning,
-            Code,
+            Codes.Objects.NewerRelease,
             $"release {space}/{name}",
             $"Helm keeps using its revision {newest}, which is newer than the restored revision {restored}",
             $"to make the restored one current, run `helm rollback {name} {restored} -n {space}`"

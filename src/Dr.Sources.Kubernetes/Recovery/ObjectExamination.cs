@@ -136,7 +136,7 @@ internal sealed class ObjectExamination(
             _findings.Add(
                 new Finding(
                     Severity.Warning,
-                    "objects.kept-differs",
+                    Codes.Objects.KeptDiffers,
                     $"{one.Name}",
                     $"already existed and was left alone; it is not what was captured: {Words(verdict)}",
                     inventory.Hint(
@@ -155,7 +155,7 @@ internal sealed class ObjectExamination(
     private static Finding Lost(StagedObject one) =>
         new(
             Severity.Critical,
-            "objects.lost",
+            Codes.Objects.Lost,
             $"{one.Name}",
             "was written but no longer exists",
             "find the controller or user that deletes it: check the API server's audit log, its owners and its namespace"
@@ -167,7 +167,7 @@ internal sealed class ObjectExamination(
     private static Finding Terminating(StagedObject one) =>
         new(
             Severity.Critical,
-            "objects.terminating",
+            Codes.Objects.Terminating,
             $"{one.Name}",
             "is being deleted in the target and will disappear, so it is not restored",
             "wait until it is gone (its metadata.finalizers say what holds it), then run the restore again"
@@ -176,7 +176,7 @@ internal sealed class ObjectExamination(
     private Finding HasMore(StagedObject one, ObjectVerdict verdict) =>
         new(
             Severity.Warning,
-            "objects.has-more",
+            Codes.Objects.HasMore,
             $"{one.Name}",
             $"has the captured fields and additional ones: {Words(verdict)}",
             one.WasThere && !inventory.IsTargeted
@@ -188,7 +188,7 @@ internal sealed class ObjectExamination(
     private Finding Differs(StagedObject one, ObjectVerdict verdict) =>
         new(
             inventory.IsTargeted ? Severity.Warning : Severity.Critical,
-            "objects.differs",
+            Codes.Objects.Differs,
             $"{one.Name}",
             $"is not what was captured: {Words(verdict)}",
             "check which admission webhook or controller changes it (kubectl get -o yaml --show-managed-fields), or whether this server version drops the field"

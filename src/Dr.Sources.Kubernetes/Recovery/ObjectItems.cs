@@ -1,3 +1,4 @@
+using Dr.Findings;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
@@ -16,12 +17,12 @@ internal static class ObjectItems
     // The subject of each of these findings was asked for, or is needed by something that was.
     private static readonly string[] s_notRestored =
     [
-        "objects.nothing-selected",
-        "objects.selector-unmatched",
-        "objects.kept-differs",
-        "objects.volume-snapshot",
-        ClaimCheck.EmptyCode,
-        ClaimCheck.UnboundCode,
+        Codes.Objects.NothingSelected,
+        Codes.Objects.SelectorUnmatched,
+        Codes.Objects.KeptDiffers,
+        Codes.Objects.VolumeSnapshot,
+        Codes.Objects.ClaimEmpty,
+        Codes.Objects.ClaimUnbound,
     ];
 
     public static IEnumerable<RestoreItem> Plan(RestorePlan plan, RestoreSource source)
@@ -131,7 +132,9 @@ internal static class ObjectItems
                     notice
                         is {
                             IsDegrading: true,
-                            Code: Collisions.Code or NewerReleases.Code or "objects.selector-unmatched"
+                            Code: Codes.Objects.Collision
+                                or Codes.Objects.NewerRelease
+                                or Codes.Objects.SelectorUnmatched
                         }
                 )
                 .DistinctBy(notice => notice.Subject)
@@ -208,7 +211,10 @@ internal static class ObjectItems
                         item.Name != Secrets
                             || !report.OutcomeFindings.Any(finding =>
                                 finding
-                                    is { IsDegrading: true, Code: "objects.secret-skipped" or "objects.secret-refused" }
+                                    is {
+                                        IsDegrading: true,
+                                        Code: Codes.Objects.SecretSkipped or Codes.Objects.SecretRefused
+                                    }
                             ),
                         "some are left as they were, or were refused"
                     )

@@ -30,7 +30,7 @@ internal sealed class ObjectsPreflight(TargetCluster target)
         catch (ClusterException e)
         {
             var place = target.Inventory.Place;
-            var silent = new Finding(Severity.Critical, "objects.unusable", place, e.Message, e.Hint);
+            var silent = new Finding(Severity.Critical, Codes.Objects.Unusable, place, e.Message, e.Hint);
             return Report([silent], new MeasuredCluster(place, null));
         }
     }
@@ -44,7 +44,7 @@ internal sealed class ObjectsPreflight(TargetCluster target)
         {
             yield return new Finding(
                 rehearsal == RehearsalMode.Sample ? Severity.Notice : Severity.Critical,
-                "objects.no-rehearsal",
+                Codes.Objects.NoRehearsal,
                 server,
                 $"Kubernetes {capabilities.Text} does not support dryRun=All, so a rehearsal would write",
                 target.Inventory.Hint(
@@ -59,7 +59,7 @@ internal sealed class ObjectsPreflight(TargetCluster target)
         {
             yield return new Finding(
                 Severity.Warning,
-                "objects.older-server",
+                Codes.Objects.OlderServer,
                 server,
                 $"Kubernetes {capabilities.Text} is older than the captured {facts!.Server}: fields that it does not know are dropped",
                 "restore into a server of the same version or a newer one; the run compares every field and names what is lost"
@@ -92,7 +92,7 @@ internal sealed class ObjectsPreflight(TargetCluster target)
             {
                 yield return new Finding(
                     Severity.Warning,
-                    "objects.type-missing",
+                    Codes.Objects.TypeMissing,
                     type.Type,
                     $"the target serves no {type.Kind}; {type.Objects} objects of {type.ApiVersion} cannot be restored",
                     Refusals.HeirOf(captured)
@@ -103,7 +103,7 @@ internal sealed class ObjectsPreflight(TargetCluster target)
             {
                 yield return new Finding(
                     Severity.Notice,
-                    "objects.type-converted",
+                    Codes.Objects.TypeConverted,
                     type.Type,
                     $"{type.Objects} objects of {type.ApiVersion} are written as {found.ApiVersion}; fields that differ in that version are compared afterwards"
                 );

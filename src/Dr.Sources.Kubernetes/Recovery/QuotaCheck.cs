@@ -38,7 +38,7 @@ internal sealed class QuotaCheck(ApiClient client)
             {
                 yield return new Finding(
                     Severity.Warning,
-                    "objects.quota",
+                    Codes.Objects.Quota,
                     $"resourcequotas {space}/{(string?)quota["metadata"]!["name"]}",
                     $"allows {hard} {type} in {space}, and {wanted} more are to be restored: the server will refuse some",
                     "raise it or remove it before the run"

@@ -1,4 +1,5 @@
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Modules.Restores;
 using Dr.Sources.Kubernetes.Model;
@@ -90,7 +91,7 @@ public static class RecordedObjects
     public static IReadOnlyList<string> GapsOf(RestoreSource source, bool isResolved = false) =>
         [
             .. source
-                .Findings.Where(finding => finding.Code == ObjectsFacts.UnlistedCode)
+                .Findings.Where(finding => finding.Code == Codes.Objects.TypeUnlisted)
                 .Select(finding => finding.Subject)
                 // etcd has the objects of a type that the backup could not list.
                 .Where(gap => !isResolved || gap.Contains('/', StringComparison.Ordinal))

@@ -42,15 +42,15 @@ internal static class Refusals
         );
 
     public static Finding Of(ObjectName name, ClusterException e, ObjectsInventory inventory) =>
-        new(Severity.Critical, "objects.refused", $"{name}", e.Message, HintOf(e, inventory));
+        new(Severity.Critical, Codes.Objects.Refused, $"{name}", e.Message, HintOf(e, inventory));
 
     public static Finding OfStatus(ObjectName name, ClusterException e, ObjectsInventory inventory) =>
-        new(Severity.Warning, "objects.status-refused", $"{name}", e.Message, HintOf(e, inventory));
+        new(Severity.Warning, Codes.Objects.StatusRefused, $"{name}", e.Message, HintOf(e, inventory));
 
     public static Finding NoType(ObjectName name, ObjectsInventory inventory) =>
         new(
             Severity.Critical,
-            "objects.type-missing",
+            Codes.Objects.TypeMissing,
             $"{name}",
             $"the target serves no {name.Type.Kind} of {name.Type.ApiVersion}, nor of another version",
             HeirOf(name.Type) ?? $"install what defines it, then {Again(inventory)}"
@@ -65,7 +65,7 @@ internal static class Refusals
     public static Finding Unknown(ObjectName name, ResourceType target, IReadOnlyList<string> words) =>
         new(
             Severity.Warning,
-            "objects.not-translated",
+            Codes.Objects.NotTranslated,
             $"{name}",
             $"{target.ApiVersion} cannot fully express this {name.Type.ApiVersion} object: {string.Join("; ", words)}",
             "check that it still behaves as before; if not, rewrite it"
@@ -74,7 +74,7 @@ internal static class Refusals
     public static Finding Redacted(StagedObject one) =>
         new(
             Severity.Warning,
-            "objects.redacted",
+            Codes.Objects.Redacted,
             $"{one.Name}",
             one.WasThere
                 ? "is left unchanged: a value was redacted during capture, and the existing object has the real value"
@@ -85,7 +85,7 @@ internal static class Refusals
     public static Finding Withheld(ObjectName name) =>
         new(
             Severity.Warning,
-            "objects.redacted",
+            Codes.Objects.Redacted,
             $"{name}",
             "was not written: the export has REDACTED-BY-DR in place of one of its values, and etcd's data is not available here",
             "run this command where `dr-service tools` finds etcd and kube-apiserver; or print it with `dr-restore get`, set the value, and apply it"

@@ -156,7 +156,7 @@ internal sealed class RehearseAction(TargetCluster target) : IStepAction
         {
             return Refusals.Of(one.Name, e, target.Inventory) with
             {
-                Code = "objects.would-be-refused",
+                Code = Codes.Objects.WouldBeRefused,
                 Severity = Severity.Warning,
             };
         }

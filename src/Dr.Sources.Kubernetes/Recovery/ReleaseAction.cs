@@ -74,14 +74,14 @@ internal sealed class ReleaseAction(TargetCluster target) : IStepAction
         }
         catch (ClusterException e) when (Refusals.IsOfObject(e))
         {
-            findings.Add(Refusals.Of(one.Name, e, target.Inventory) with { Code = "objects.not-released" });
+            findings.Add(Refusals.Of(one.Name, e, target.Inventory) with { Code = Codes.Objects.NotReleased });
         }
     }
 
     private Finding Held(int held) =>
         new(
             Severity.Notice,
-            "objects.held",
+            Codes.Objects.Held,
             "objects",
             $"{held} workloads and cron jobs wait: they have no replicas, or are suspended",
             target.Inventory.IsTargeted

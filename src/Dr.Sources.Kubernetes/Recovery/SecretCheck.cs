@@ -103,7 +103,7 @@ internal sealed class SecretCheck(ApiClient client, ObjectsInventory inventory)
         var keys = need.Keys.Count > 0 ? $" (keys {string.Join(", ", need.Keys)})" : "";
         return new Finding(
             need.IsOptional || need.IsGuessed || isUnknown ? Severity.Notice : Severity.Warning,
-            isUnknown ? "objects.secret-unknown" : "objects.secret-missing",
+            isUnknown ? Codes.Objects.SecretUnknown : Codes.Objects.SecretMissing,
             $"{need.Namespace ?? "?"}/{need.Name}",
             $"{(isUnknown ? "may be missing" : "is missing")}{keys}; needed by {consumers}{more}",
             $"{inventory.Hint("run again with --with-secrets", $"if `dr-restore history Secret/{need.Namespace}/{need.Name}` knows it, restore it by that name")}, or restore it from where you keep Secrets; the workloads that need it then start"

@@ -12,8 +12,6 @@ namespace Dr.Sources.Kubernetes.Recovery;
 internal sealed class SecretWriter(ApiClient client, ObjectsInventory inventory)
 {
     public const string TokenType = "kubernetes.io/service-account-token";
-    public const string UnownedCode = "objects.secret-unowned";
-    public const string ReissuedCode = "objects.token-reissued";
 
     private const string AccountUid = "kubernetes.io/service-account.uid";
     private static readonly ResourceType s_accounts = new("", "v1", "ServiceAccount", "serviceaccounts", true);
@@ -85,7 +83,7 @@ internal sealed class SecretWriter(ApiClient client, ObjectsInventory inventory)
                     ? null
                     : new(
                         Severity.Warning,
-                        "objects.differs",
+                        Codes.Objects.Differs,
                         $"{name}",
                         "is not what was captured: admission has changed it",
                         "check the admission webhooks for Secrets"
@@ -181,7 +179,7 @@ internal sealed class SecretWriter(ApiClient client, ObjectsInventory inventory)
             )
             : new(
                 Severity.Notice,
-                ReissuedCode,
+                Codes.Objects.TokenReissued,
                 SubjectOf(name),
                 "has a new token, because its service account was created again",
                 "give the new token to the clients outside the cluster that had the old one"
@@ -214,15 +212,15 @@ internal sealed class SecretWriter(ApiClient client, ObjectsInventory inventory)
     private static string SubjectOf(ObjectName name) => $"{name.Namespace}/{name.Name}";
 
     private static Finding Skipped(ObjectName name, string why, string hint, bool isWanted) =>
-        new(isWanted ? Severity.Warning : Severity.Notice, "objects.secret-skipped", SubjectOf(name), why, hint);
+        new(isWanted ? Severity.Warning : Severity.Notice, Codes.Objects.SecretSkipped, SubjectOf(name), why, hint);
 
     private static Finding Refused(ObjectName name, string why, string hint) =>
-        new(Severity.Warning, "objects.secret-refused", SubjectOf(name), why, hint);
+        new(Severity.Warning, Codes.Objects.SecretRefused, SubjectOf(name), why, hint);
 
     private static Finding Unowned(ObjectName name) =>
         new(
             Severity.Notice,
-            UnownedCode,
+            Codes.Objects.SecretUnowned,
             SubjectOf(name),
             "was restored without its owner references",
             "if its controller does not adopt it, delete it so that the controller recreates it"

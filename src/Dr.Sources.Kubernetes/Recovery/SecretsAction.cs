@@ -52,7 +52,7 @@ internal sealed class SecretsAction(TargetCluster target, RestoreSource source) 
                 new(isSelected, _selection.Names(captured), IsNeeded(captured), IsCopy: name != captured),
                 cancellationToken
             );
-            written += finding is null or { Code: SecretWriter.UnownedCode or SecretWriter.ReissuedCode } ? 1 : 0;
+            written += finding is null or { Code: Codes.Objects.SecretUnowned or Codes.Objects.TokenReissued } ? 1 : 0;
             findings.AddRange(finding is null ? [] : [finding]);
         }
 

@@ -212,7 +212,7 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
     private static Finding Unmatched(string selector) =>
         new(
             Severity.Warning,
-            "objects.selector-unmatched",
+            Codes.Objects.SelectorUnmatched,
             selector,
             "this selector matches no object that can be restored; the other selectors do",
             "check its spelling; `dr-restore ls POINT objects` lists the objects"
@@ -221,7 +221,7 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
     private Finding OtherCluster() =>
         new(
             Severity.Notice,
-            "objects.other-target",
+            Codes.Objects.OtherTarget,
             ClusterErrorMap.Name(client.Server),
             "is NOT the cluster that was captured",
             "if that is not intended, choose the cluster with --context or --kubeconfig"
@@ -230,7 +230,7 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
     private static Finding NothingMissing() =>
         new(
             Severity.Notice,
-            "objects.nothing-missing",
+            Codes.Objects.NothingMissing,
             RestoreParts.Objects,
             "all selected objects of this state exist, so none is created",
             "to get deleted objects back, add --before-deletion, or --at with a time from `dr-restore history`"

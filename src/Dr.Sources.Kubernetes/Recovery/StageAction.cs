@@ -57,7 +57,7 @@ internal sealed class StageAction(TargetCluster target, RestoreSource source) : 
     private Finding Nothing() =>
         new(
             Severity.Warning,
-            "objects.nothing-selected",
+            Codes.Objects.NothingSelected,
             string.Join(" or ", target.Inventory.Select.Concat(target.Inventory.Namespaces)),
             "no object of the point is restored",
             "`dr-restore ls POINT objects` lists what the point holds"
@@ -67,7 +67,7 @@ internal sealed class StageAction(TargetCluster target, RestoreSource source) : 
         from finalizer in writer.Finalizers
         select new Finding(
             Severity.Notice,
-            "objects.finalizer",
+            Codes.Objects.Finalizer,
             finalizer.Key,
             $"{finalizer.Value.Count} objects carry this finalizer, the first is {finalizer.Value.First}: deleting them hangs until a controller handles it",
             "make sure that its controller is restored before you delete any of them"
@@ -80,7 +80,7 @@ internal sealed class StageAction(TargetCluster target, RestoreSource source) : 
             [
                 new Finding(
                     Severity.Notice,
-                    "objects.circle",
+                    Codes.Objects.Circle,
                     $"{writer.Cycles[0]}",
                     $"{writer.Cycles.Count} objects form a dependency or ownership cycle: they are written together and linked afterwards"
                 ),

@@ -62,7 +62,7 @@ internal sealed class StoredOwnership(
     private static Finding Refused(ObjectName name, ClusterException exception) =>
         new(
             Severity.Warning,
-            "objects.refused",
+            Codes.Objects.Refused,
             $"{name}",
             $"lacks its owners or field managers, because the API server refused them with HTTP {exception.Status!.Code}",
             "check that the account may patch it and that its admission webhooks work, then run this command again"

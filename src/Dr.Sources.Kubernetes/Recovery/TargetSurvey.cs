@@ -177,7 +177,7 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source)
         && ObjectComparison.WithServed(name.Type, DecodedObjects.Stripped(name, stored), live) is [_, ..] differences
             ? new(
                 Severity.Notice,
-                "objects.changes-discarded",
+                Codes.Objects.ChangesDiscarded,
                 $"{name}",
                 $"is replaced, and loses its later changes: {FieldDifference.Describe(differences)}"
             )

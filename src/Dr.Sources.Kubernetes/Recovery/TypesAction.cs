@@ -76,7 +76,7 @@ internal sealed class TypesAction(TargetCluster target, TimeProvider clock) : IS
         [
             .. open.Select(item => new Finding(
                 Severity.Critical,
-                "objects.definition-not-served",
+                Codes.Objects.DefinitionNotServed,
                 $"{item.Name}",
                 $"the server does not serve it within {s_timeout.TotalSeconds:0} s",
                 "check its conditions with kubectl get crd -o yaml; until it is served, its objects are refused"

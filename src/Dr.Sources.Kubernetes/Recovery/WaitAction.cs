@@ -119,7 +119,7 @@ internal sealed class WaitAction(TargetCluster target, TimeProvider clock) : ISt
     private static Finding NotReady(UnreadyWorkload workload, StepContext context) =>
         new(
             Severity.Warning,
-            "objects.workload-not-ready",
+            Codes.Objects.WorkloadNotReady,
             workload.Name,
             $"is not ready: {workload.Reason}",
             $"read `kubectl -n {workload.Name.Split('/')[1]} describe pods`; `dr-restore resume {context.Plan.Run}` waits again"

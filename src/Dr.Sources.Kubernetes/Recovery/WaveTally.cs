@@ -67,7 +67,7 @@ internal sealed class WaveTally
             _findings.Add(
                 new Finding(
                     Severity.Notice,
-                    "objects.owner-missing",
+                    Codes.Objects.OwnerMissing,
                     $"{name}",
                     $"was restored without its owner, which is not in the target: {owners}",
                     "restore the owner and link it, or check whether the object is needed without it"
@@ -87,7 +87,7 @@ internal sealed class WaveTally
     private IEnumerable<Finding> Remarks() =>
         _remarks.Select(remark => new Finding(
             Severity.Notice,
-            "objects.remarked",
+            Codes.Objects.Remarked,
             $"{remark.Value.First}",
             $"was written, and the server says{(remark.Value.Count > 1 ? $" of {remark.Value.Count} objects" : "")}: {remark.Key}",
             "check that it still behaves as before"

@@ -38,7 +38,7 @@ internal sealed class WritePermissions(ApiClient client, ObjectsInventory invent
                 findings.Add(
                     new Finding(
                         Severity.Critical,
-                        "objects.forbidden",
+                        Codes.Objects.Forbidden,
                         type.Name,
                         $"the account of {inventory.Place} may not {string.Join(", ", denied)} {type.Name}",
                         "restore as cluster-admin, or grant the missing permissions; an account that writes roles needs every permission that they grant"

@@ -55,7 +55,7 @@ public static class LinkGrading
     private static Finding Dead(LinkMeasurement link) =>
         new(
             Severity.Critical,
-            "network.no-way",
+            Codes.Network.NoWay,
             $"{link.From}{Acceptance.Link}{link.To}",
             $"nothing that {link.From} sends reaches {link.To}, on any port: "
                 + (
@@ -82,7 +82,7 @@ public static class LinkGrading
     private static Finding Skipped(IReadOnlyList<Call> calls) =>
         new(
             Severity.Warning,
-            "network.unmeasured",
+            Codes.Network.Unmeasured,
             calls[0].To,
             $"{string.Join(", ", calls.Select(call => $"{call.Measured.Port}").Distinct())} of {calls[0].To} could not be tested from {Callers(calls)}: {calls[0].Measured.Detail}",
             "test it by hand; a check that could not run does not count as passed"
@@ -101,27 +101,27 @@ public static class LinkGrading
         return measured.Outcome switch
         {
             PortOutcome.Refused when isOurs => (
-                "network.port-blocked",
+                Codes.Network.PortBlocked,
                 "refused although our listener was there, so a firewall rejects it",
                 firewall
             ),
             PortOutcome.Refused => (
-                "network.port-closed",
+                Codes.Network.PortClosed,
                 $"{measured.Listener} on {to} does not listen on the address that its peers use",
                 $"configure {measured.Listener} to listen on the address of {to} (`ss -ltnp sport = :{port.Number}` shows its current address)"
             ),
             PortOutcome.Silent => (
-                "network.port-blocked",
+                Codes.Network.PortBlocked,
                 "no response while other ports answer, so a firewall drops it",
                 firewall
             ),
             PortOutcome.Unreachable => (
-                "network.port-blocked",
+                Codes.Network.PortBlocked,
                 $"{measured.Detail}, while other ports answer, so a firewall rejects it",
                 firewall
             ),
             PortOutcome.Stranger => (
-                "network.stranger",
+                Codes.Network.Stranger,
                 "a different host answered: the address is used twice, or there is NAT in between",
                 $"compare the address of {to} in the inventory with `ip address` on it"
             ),

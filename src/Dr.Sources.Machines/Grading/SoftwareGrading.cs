@@ -38,7 +38,7 @@ public static class SoftwareGrading
         {
             yield return new Finding(
                 Severity.Warning,
-                "docker.loop",
+                Codes.Docker.Loop,
                 host.Host,
                 $"Docker on {host.Host} stores its images and containers in a file on a loop device; direct-lvm or overlay2 is recommended",
                 "give Docker a logical volume of its own: `dm.thinpooldev` in its storage options, or use overlay2"
@@ -58,7 +58,7 @@ public static class SoftwareGrading
         {
             yield return new Finding(
                 Severity.Warning,
-                "docker.silent",
+                Codes.Docker.Silent,
                 host.Host,
                 $"Docker is installed on {host.Host} and does not answer",
                 "start it there with `systemctl start docker`, or give the account permission to use it"
@@ -69,7 +69,7 @@ public static class SoftwareGrading
         {
             yield return new Finding(
                 Severity.Warning,
-                "docker.driver-unfit",
+                Codes.Docker.DriverUnfit,
                 host.Host,
                 $"Docker on {host.Host} uses the storage driver {docker.StorageDriver}; overlay2 is recommended",
                 "set storage-driver in /etc/docker/daemon.json there before you create containers: changing it hides those of the old driver"
@@ -83,7 +83,7 @@ public static class SoftwareGrading
         {
             yield return new Finding(
                 Severity.Warning,
-                "host.systemd-old",
+                Codes.Host.SystemdOld,
                 host.Host,
                 $"systemd of {host.Host} is {version}; {OldestSystemd} or newer is recommended",
                 "use a newer release of the distribution"
@@ -94,7 +94,7 @@ public static class SoftwareGrading
     private static IEnumerable<Finding> Leftovers(HostMeasurement host) =>
         host.OldData.Select(folder => new Finding(
             Severity.Notice,
-            "host.old-data",
+            Codes.Host.OldData,
             host.Host,
             $"{folder} on {host.Host} holds data of an etcd that the inventory does not name",
             $"make sure that nothing starts on it: mv {folder} {folder}.old"
@@ -104,13 +104,13 @@ public static class SoftwareGrading
         comes(path)
             ? new Finding(
                 Severity.Notice,
-                "certificate.unusable",
+                Codes.Certificate.Unusable,
                 host.Host,
                 $"{path} on {host.Host}: {problem}; it comes with the keys that this host gets"
             )
             : new Finding(
                 Severity.Critical,
-                "certificate.unusable",
+                Codes.Certificate.Unusable,
                 host.Host,
                 $"{path} on {host.Host}: {problem}",
                 "put it there, readable by root; if a key bundle contains it, list this host under keys.bundles in the inventory, or restore it first: `dr-restore run POINT --inventory FILE --only keys`"
@@ -126,7 +126,7 @@ public static class SoftwareGrading
         if (one.ValidUntil < now)
         {
             yield return Bad(
-                "certificate.expired",
+                Codes.Certificate.Expired,
                 $"{one.Path} on {host.Host} expired on {one.ValidUntil:yyyy-MM-dd}",
                 "issue a new one"
             );
@@ -134,7 +134,7 @@ public static class SoftwareGrading
         else if (one.ValidFrom > now)
         {
             yield return Bad(
-                "certificate.too-early",
+                Codes.Certificate.TooEarly,
                 $"{one.Path} on {host.Host} is valid from {one.ValidFrom:yyyy-MM-dd HH:mm} only",
                 "check the clocks first, then issue a new one"
             );
@@ -142,7 +142,7 @@ public static class SoftwareGrading
         else if (one.ValidUntil < now + s_soon)
         {
             yield return Bad(
-                "certificate.expires-soon",
+                Codes.Certificate.ExpiresSoon,
                 $"{one.Path} on {host.Host} expires on {one.ValidUntil:yyyy-MM-dd}",
                 "issue a new one",
                 Severity.Warning
@@ -154,8 +154,8 @@ public static class SoftwareGrading
             yield return Bad(
                 // A separate code, because a member that its peers reject never joins, unless the run restores another certificate.
                 one.IsRefusedByPeers && !isReplaced
-                    ? "certificate.peer-name"
-                    : "certificate.other-name",
+                    ? Codes.Certificate.PeerName
+                    : Codes.Certificate.OtherName,
                 $"{one.Path} on {host.Host} is not valid for {string.Join(", ", one.MissingNames)}, which clients or peers will connect to",
                 "issue one with these subject alternative names; if a point contains such a certificate, restore it: `dr-restore run POINT --inventory FILE --only keys`"
             );

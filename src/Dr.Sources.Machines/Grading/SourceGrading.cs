@@ -23,7 +23,7 @@ public static class SourceGrading
         {
             yield return new Finding(
                 Severity.Notice,
-                "source.more-members",
+                Codes.Source.MoreMembers,
                 "inventory",
                 $"the captured cluster had {source.Members.Count} members, the inventory has {members}",
                 "add hosts to tolerate as many failures as before"
@@ -39,7 +39,7 @@ public static class SourceGrading
         {
             yield return new Finding(
                 Severity.Warning,
-                "source.disk-faster",
+                Codes.Source.DiskFaster,
                 host.Host,
                 string.Create(
                     CultureInfo.InvariantCulture,

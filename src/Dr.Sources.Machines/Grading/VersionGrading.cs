@@ -41,7 +41,7 @@ public static class VersionGrading
             ? null
             : new Finding(
                 Severity.Warning,
-                "host.other-version",
+                Codes.Host.OtherVersion,
                 host.Host,
                 $"{program} of {host.Host} is {version}; {asks} {release}",
                 $"install {release} there, or set the intended version under versions in the inventory"

@@ -22,7 +22,7 @@ public static class ZoneGrading
         {
             yield return new Finding(
                 Severity.Notice,
-                "zones.unknown",
+                Codes.Zones.Unknown,
                 "inventory",
                 $"the inventory sets no failure zone for {string.Join(", ", zones.Where(member => member.Zone is null).Select(member => member.Name))}",
                 $"set `zone` for every host; spread {zones.Count} members {Wanted(zones.Count)}"
@@ -35,7 +35,7 @@ public static class ZoneGrading
         {
             yield return new Finding(
                 Severity.Warning,
-                "zones.majority",
+                Codes.Zones.Majority,
                 zone.Key,
                 $"zone {zone.Key} holds {zone.Count()} of {zones.Count} members ({string.Join(", ", zone.Select(member => member.Name))}): its loss ends the quorum",
                 $"spread them {Wanted(zones.Count)} over zones"

@@ -67,8 +67,8 @@ internal sealed class LoadBalancerProof(
 
     /// <summary>Whether the finding ends a route's test: the load balancer does not respond, or one of the route's hosts cannot run a stand-in.</summary>
     private static bool Ends(Finding finding, RouteProof route) =>
-        finding.Code == LoadBalancerFindings.NoAnswerCode
-        || (finding.Code == LoadBalancerFindings.UncheckedCode && route.Route.Backend.Contains(finding.Subject));
+        finding.Code == Codes.LoadBalancer.NoAnswer
+        || (finding.Code == Codes.LoadBalancer.Unchecked && route.Route.Backend.Contains(finding.Subject));
 
     private static bool IsOpen(RouteProof route, IReadOnlyList<BackendPlace> open) =>
         route.Route.Places.All(open.Contains);

@@ -51,7 +51,7 @@ internal sealed class LoadBalancerRestore(RestoreSetup setup) : IRestorePart
             ),
             new Finding(
                 Severity.Notice,
-                "load-balancer.only-looked",
+                Codes.LoadBalancer.OnlyLooked,
                 balancer.Address,
                 "routes, headers, WebSockets and health checks of the load balancer are proven by a run, not by the preflight",
                 "to prove only these, run `dr-restore run POINT --inventory FILE --only load-balancer,services`; it stops all services of FILE meanwhile"

@@ -47,7 +47,7 @@ internal sealed class LinkMeasuring(Inventory inventory, string run)
             .Where(held => held.Holder is { } name && !held.Port.Owners.Concat(s_anybody).Contains(name))
             .Select(held => new Finding(
                 held.Port.IsVital ? Severity.Critical : Severity.Warning,
-                "network.port-taken",
+                Codes.Network.PortTaken,
                 machine.Entry.Name,
                 $"{held.Port} of {machine.Entry.Name} is needed for {held.Port.Purpose}, but {held.Holder} is using it",
                 $"stop {held.Holder} there, or move it to another port"
@@ -104,7 +104,7 @@ internal sealed class LinkMeasuring(Inventory inventory, string run)
             .ToList();
         LinkAnswers? answers = null;
         await from.TryAsync(
-            "network.unmeasured",
+            Codes.Network.Unmeasured,
             async () => answers = await new LinkProbe(from.Host).CallAsync(calls, cancellationToken),
             Severity.Warning
         );

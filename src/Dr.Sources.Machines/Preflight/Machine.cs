@@ -42,7 +42,7 @@ public sealed class Machine(IHost host, HostEntry entry, Inventory inventory, bo
     /// <summary>Removes what an earlier preflight left, then collects the host's facts.</summary>
     public Task InspectAsync(TimeProvider clock, CancellationToken cancellationToken) =>
         TryAsync(
-            "host.unmeasured",
+            Codes.Host.Unmeasured,
             async () =>
             {
                 await _traces.SweepAsync(null, cancellationToken);
@@ -90,7 +90,7 @@ public sealed class Machine(IHost host, HostEntry entry, Inventory inventory, bo
         Facts is not { } facts
             ? Task.CompletedTask
             : TryAsync(
-                "host.disk-unusable",
+                Codes.Host.DiskUnusable,
                 async () =>
                 {
                     await _traces.MakeScratchAsync(facts.Existing, cancellationToken);
@@ -122,7 +122,7 @@ public sealed class Machine(IHost host, HostEntry entry, Inventory inventory, bo
         Facts is not { } facts
             ? Task.CompletedTask
             : TryAsync(
-                "preflight.traces-left",
+                Codes.Preflight.TracesLeft,
                 () => _traces.SweepAsync(facts.Existing, CancellationToken.None),
                 Severity.Warning
             );

@@ -141,7 +141,7 @@ internal sealed class MachinesPreflight(HostSet hosts, RestoreSetup setup, KeyFa
     private static IReadOnlyList<Finding> WithoutEchoes(IReadOnlyList<Finding> findings)
     {
         var elsewhere = findings
-            .Where(finding => finding.Code == HostIdentity.ElsewhereCode)
+            .Where(finding => finding.Code == Codes.Host.Elsewhere)
             .Select(finding => finding.Subject)
             .ToHashSet();
         return

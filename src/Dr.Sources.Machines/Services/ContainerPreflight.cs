@@ -47,24 +47,24 @@ internal sealed class ContainerPreflight(IHost host)
         {
             Silent when isStarted => new Finding(
                 Severity.Notice,
-                "services.no-docker",
+                Codes.Services.NoDocker,
                 on,
                 $"Docker is not running on {on} yet; its containers are checked after it starts"
             ),
             Silent => Critical(
-                "services.no-docker",
+                Codes.Services.NoDocker,
                 on,
                 $"Docker does not answer on {on}: {name}",
                 "start it there: systemctl start docker"
             ),
             "missing" => Critical(
-                "services.no-container",
+                Codes.Services.NoContainer,
                 on,
                 $"{on} has no container {name}",
                 $"create it there like the old one with `docker create --name {name} …`, or remove it from services in the inventory"
             ),
             _ => Critical(
-                "services.passing-container",
+                Codes.Services.PassingContainer,
                 on,
                 $"the container {name} on {on} was created with --rm, so stopping it removes it",
                 "recreate it without --rm"

@@ -56,7 +56,7 @@ internal sealed class ServicesPreflight(IHost host, KeyFacts? keys)
         catch (DrException exception)
         {
             var hint = exception.Hint + entry.WayWithout;
-            return [new Finding(Severity.Critical, "host.unreachable", entry.Name, exception.Message, hint)];
+            return [new Finding(Severity.Critical, Codes.Host.Unreachable, entry.Name, exception.Message, hint)];
         }
     }
 
@@ -66,7 +66,7 @@ internal sealed class ServicesPreflight(IHost host, KeyFacts? keys)
     private static Finding Missing(HostEntry entry, string unit, bool comes) =>
         new(
             comes ? Severity.Notice : Severity.Critical,
-            "services.no-unit",
+            Codes.Services.NoUnit,
             entry.Name,
             $"{entry.Name} has no unit {unit}" + (comes ? " yet; it comes with the keys that this host gets" : ""),
             comes ? "" : $"install it there, or remove {unit} from services in the inventory"

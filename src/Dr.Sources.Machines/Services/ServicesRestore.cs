@@ -66,5 +66,5 @@ internal sealed class ServicesRestore(RestoreSetup setup) : IRestorePart
     }
 
     private static bool IsNotStarted(Finding finding) =>
-        finding.Code is StartServicesAction.NotStartedCode or WithoutDeadWorkers.NotReadyCode;
+        finding.Code is Codes.Services.NotStarted or Codes.Services.NotReady;
 }

@@ -12,9 +12,6 @@ namespace Dr.Sources.Machines.Services;
 /// <summary>Starts the services of a role on a host, one after the other, and waits until the host is ready.</summary>
 internal sealed class StartServicesAction(HostSet hosts, TimeProvider clock) : IStepAction
 {
-    /// <summary>The finding code for a host whose services were not started.</summary>
-    public const string NotStartedCode = "services.not-started";
-
     private const string NotReadyText = "not ready";
     private const int LogLines = 15;
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
@@ -52,14 +49,14 @@ internal sealed class StartServicesAction(HostSet hosts, TimeProvider clock) : I
     private static Finding NotStarted(HostEntry entry, Finding damage) =>
         new(
             Severity.Critical,
-            NotStartedCode,
+            Codes.Services.NotStarted,
             entry.Name,
             $"nothing was started on {entry.Name}: {damage.Message}",
             "restore another point; or start the services there by hand, if you are sure that the data is usable"
         );
 
     private static bool IsNotReady(StepOutcome? outcome) =>
-        outcome?.Findings.Any(finding => finding.Code is WithoutDeadWorkers.NotReadyCode or NotStartedCode) == true;
+        outcome?.Findings.Any(finding => finding.Code is Codes.Services.NotReady or Codes.Services.NotStarted) == true;
 
     private async Task<StepOutcome> StartAsync(
         StepContext context,

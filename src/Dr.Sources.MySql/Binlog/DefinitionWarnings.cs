@@ -12,8 +12,6 @@ internal sealed class DefinitionWarnings(
     string? targetZone
 )
 {
-    public const string Code = "mysql.change-not-exact";
-
     private readonly HashSet<string> _schemas = new(schemas, StringComparer.OrdinalIgnoreCase);
 
     public IEnumerable<Finding> Of(LoggedStatement statement, DateTimeOffset time)
@@ -33,7 +31,7 @@ internal sealed class DefinitionWarnings(
         {
             yield return new Finding(
                 Severity.Warning,
-                Code,
+                Codes.Mysql.ChangeNotExact,
                 statement.Subject,
                 $"may differ from the source: the DDL statement of {RestoreMoment.Text(time)} {reason}",
                 "check its data, or restore from a point that was taken after that time"

@@ -110,7 +110,7 @@ internal sealed class GaleraDesync(MySqlSession session, MySqlDialer dialer)
     private Finding LeftBehind() =>
         new(
             Severity.Notice,
-            "mysql.desync-left",
+            Codes.Mysql.DesyncLeft,
             session.Endpoint,
             "was left desynced by a crashed run; Dr has ended that desync",
             "find out why the last run ended"
@@ -119,7 +119,7 @@ internal sealed class GaleraDesync(MySqlSession session, MySqlDialer dialer)
     private Finding StillThere() =>
         new(
             Severity.Warning,
-            "mysql.desync-left",
+            Codes.Mysql.DesyncLeft,
             session.Endpoint,
             "was left desynced by a crashed run: it may be far behind the cluster",
             $"{Off}; or take a backup, which does the same"
@@ -128,7 +128,7 @@ internal sealed class GaleraDesync(MySqlSession session, MySqlDialer dialer)
     private Finding DesyncedByOther() =>
         new(
             Severity.Warning,
-            "mysql.desynced",
+            Codes.Mysql.Desynced,
             session.Endpoint,
             "was desynced by a client other than Dr: it may be far behind the cluster",
             "find out who reads from it, then SET GLOBAL wsrep_desync = OFF"
@@ -137,7 +137,7 @@ internal sealed class GaleraDesync(MySqlSession session, MySqlDialer dialer)
     private Finding Refused(DatabaseException exception) =>
         new(
             Severity.Warning,
-            "mysql.no-desync",
+            Codes.Mysql.NoDesync,
             session.Endpoint,
             $"cannot be desynced, so a delay on this node slows the whole cluster: {exception.Message}",
             "allow the account to set global variables (SUPER in MariaDB)"

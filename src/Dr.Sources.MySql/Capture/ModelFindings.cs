@@ -38,7 +38,7 @@ internal static class ModelFindings
         var drop = $"check what is missing, then DROP TABLE {Sql.Name(schema, JournalTable.Name)}";
         return new Finding(
             Severity.Warning,
-            "mysql.restore-unfinished",
+            Codes.Mysql.RestoreUnfinished,
             Sql.Name(schema),
             $"{run} started a restore into it and has not finished: rows, indexes, foreign keys, code or events may be missing, so no point is proven until it ends",
             run == JournalTable.Unnamed
@@ -72,7 +72,7 @@ internal static class ModelFindings
     private static Finding Empty(SchemaModel schema) =>
         new(
             Severity.Warning,
-            "mysql.schema-empty",
+            Codes.Mysql.SchemaEmpty,
             Sql.Name(schema.Name),
             "is empty, so there was nothing to capture",
             "make sure that this is the server and the schema that Rancher uses (mysql.host, mysql.schemas)"
@@ -81,7 +81,7 @@ internal static class ModelFindings
     private static Finding Locked(SchemaModel schema, TableModel table) =>
         new(
             Severity.Notice,
-            "mysql.not-transactional",
+            Codes.Mysql.NotTransactional,
             Sql.Name(schema.Name, table.Name),
             $"is {table.Engine}, which is not transactional: writes to it were blocked until it was captured",
             "convert it: ALTER TABLE … ENGINE = InnoDB"
@@ -90,7 +90,7 @@ internal static class ModelFindings
     private static Finding Uncut(SchemaModel schema, TableModel table) =>
         new(
             Severity.Notice,
-            "mysql.no-key",
+            Codes.Mysql.NoKey,
             Sql.Name(schema.Name, table.Name),
             $"has no key to split its {table.DataLength >> 20} MiB by, so one connection reads all of it",
             "add a numeric, text or binary primary key"
@@ -103,7 +103,7 @@ internal static class ModelFindings
         where names.Count > 0
         select new Finding(
             Severity.Notice,
-            "mysql.definition-doubtful",
+            Codes.Mysql.DefinitionDoubtful,
             Sql.Name(schema.Name, table.Name),
             $"has a question mark in the definition of {Sql.Names(names)}; the server also prints one for emoji and non-text bytes, "
                 + "which would be restored as question marks",
@@ -113,7 +113,7 @@ internal static class ModelFindings
     private static Finding Broken(SchemaModel schema, StoredObject view) =>
         new(
             Severity.Notice,
-            "mysql.view-broken",
+            Codes.Mysql.ViewBroken,
             Sql.Name(schema.Name, view.Name),
             $"cannot be created on any server: {view.Broken}",
             "drop the view, or recreate the objects that it reads"
@@ -123,7 +123,7 @@ internal static class ModelFindings
     private static Finding RunElsewhere(SchemaModel schema, StoredObject item) =>
         new(
             Severity.Notice,
-            "mysql.event-state",
+            Codes.Mysql.EventState,
             Sql.Name(schema.Name, item.Name),
             "is an event that runs on another server, and this server does not show whether it is enabled there: a restore enables it",
             "if it is disabled on purpose, run ALTER EVENT … DISABLE after a restore"
@@ -135,7 +135,7 @@ internal static class ModelFindings
         group column.Rows by (part.Table, column.Column) into rows
         select new Finding(
             Severity.Warning,
-            "mysql.json-types",
+            Codes.Mysql.JsonTypes,
             Sql.Name(schema.Name, rows.Key.Table),
             $"{rows.Sum()} documents in {Sql.Name(rows.Key.Column)} contain values that no statement can recreate: they are restored as "
                 + "strings or as different numbers, and a restore will report that the rows differ",
@@ -145,7 +145,7 @@ internal static class ModelFindings
     private static Finding HalfChanged(MySqlSchemaFacts schema) =>
         new(
             Severity.Warning,
-            "mysql.liquibase-locked",
+            Codes.Mysql.LiquibaseLocked,
             Sql.Name(schema.Name),
             $"Liquibase held its lock during the snapshot ({schema.Liquibase!.LockedBy}): the schema may be partly migrated",
             "back up again when the migration has finished; release a stale lock with `liquibase releaseLocks`"

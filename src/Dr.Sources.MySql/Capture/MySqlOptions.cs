@@ -1,6 +1,7 @@
 using Dr.Capture;
 using Dr.Catalogs;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.Files;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
@@ -25,7 +26,7 @@ public sealed record MySqlOptions(MySqlConnectionOptions Connection, MySqlCaptur
         MySqlDialer.RefuseOpenSecrets(Connection, variable);
 
     internal static SourceIdentity Identity { get; } =
-        new(RestoreParts.MySql, "installUuid", "Rancher installation", "mysql.other-installation");
+        new(RestoreParts.MySql, "installUuid", "Rancher installation", Codes.Mysql.OtherInstallation);
 
     public string Name => RestoreParts.MySql;
 

@@ -58,7 +58,7 @@ internal static class PositionReader
     private static Finding Denied(MySqlSession session, DatabaseException exception) =>
         new(
             Severity.Notice,
-            "mysql.no-position",
+            Codes.Mysql.NoPosition,
             session.Endpoint,
             $"does not let the account read its position: {exception.Message}",
             session.Flavour.IsMariaDb ? "GRANT BINLOG MONITOR, SLAVE MONITOR" : "GRANT REPLICATION CLIENT"

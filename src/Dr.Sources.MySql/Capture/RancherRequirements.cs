@@ -18,14 +18,14 @@ public static class RancherRequirements
         [
             .. Connections(survey, nodes, endpoint),
             .. RowFormat(survey, endpoint),
-            .. AtLeast(survey, endpoint, "max_allowed_packet", MinPacket, "mysql.max-packet", Severity.Warning),
-            .. AtLeast(survey, endpoint, LogVariable(survey), MinLogFile, "mysql.redo-log", Severity.Notice),
+            .. AtLeast(survey, endpoint, "max_allowed_packet", MinPacket, Codes.Mysql.MaxPacket, Severity.Warning),
+            .. AtLeast(survey, endpoint, LogVariable(survey), MinLogFile, Codes.Mysql.RedoLog, Severity.Notice),
             .. AtLeast(
                 survey,
                 endpoint,
                 "innodb_buffer_pool_size",
                 MinBufferPool,
-                "mysql.buffer-pool",
+                Codes.Mysql.BufferPool,
                 Severity.Notice
             ),
             .. CharacterSet(survey, endpoint),
@@ -41,7 +41,7 @@ public static class RancherRequirements
         {
             yield return new Finding(
                 Severity.Notice,
-                "mysql.character-set",
+                Codes.Mysql.CharacterSet,
                 Sql.Name(schema),
                 $"has the default character set {seen}; Rancher needs utf8, and fails on characters that {seen} lacks",
                 $"ALTER DATABASE {Sql.Name(schema)} CHARACTER SET utf8, and ALTER TABLE … CONVERT TO CHARACTER SET utf8 for existing tables"
@@ -56,7 +56,7 @@ public static class RancherRequirements
         {
             yield return new Finding(
                 Severity.Warning,
-                "mysql.max-connections",
+                Codes.Mysql.MaxConnections,
                 endpoint,
                 $"max_connections is {seen}; Rancher needs more than {MinConnections}, and {ConnectionsPerNode} for each of its {nodes} nodes",
                 $"SET GLOBAL max_connections = {wanted}, and the same in the server's configuration"
@@ -73,7 +73,7 @@ public static class RancherRequirements
         {
             yield return new Finding(
                 Severity.Warning,
-                "mysql.row-format",
+                Codes.Mysql.RowFormat,
                 endpoint,
                 $"innodb_default_row_format is {seen}; with the file format {file} Rancher needs {wanted}",
                 $"SET GLOBAL innodb_default_row_format = {wanted}, and the same in the server's configuration"
@@ -115,7 +115,7 @@ public static class RancherRequirements
         {
             yield return new Finding(
                 Severity.Notice,
-                "mysql.character-set",
+                Codes.Mysql.CharacterSet,
                 endpoint,
                 $"character_set_server is {seen}; Rancher needs utf8, which a new schema does not get by default",
                 "set character_set_server = utf8 in the server's configuration, or name it in CREATE DATABASE"
@@ -131,7 +131,7 @@ public static class RancherRequirements
         {
             yield return new Finding(
                 Severity.Notice,
-                "mysql.file-per-table",
+                Codes.Mysql.FilePerTable,
                 endpoint,
                 $"innodb_file_per_table is {seen}; Rancher needs ON, so that space is reclaimed when tables shrink",
                 "SET GLOBAL innodb_file_per_table = ON, and the same in the server's configuration"
@@ -147,7 +147,7 @@ public static class RancherRequirements
         {
             yield return new Finding(
                 Severity.Notice,
-                "mysql.version",
+                Codes.Mysql.Version,
                 endpoint,
                 $"is {flavour.VersionText}; Rancher 1.6 supports MySQL before 8.0 and MariaDB before 10.3",
                 "keep the version that Rancher runs on now, and restore to the same"
@@ -161,7 +161,7 @@ public static class RancherRequirements
         {
             yield return new Finding(
                 Severity.Warning,
-                "mysql.galera-writers",
+                Codes.Mysql.GaleraWriters,
                 endpoint,
                 "this Galera node and others take writes at the same time; Rancher needs all writes on one node to avoid deadlocks",
                 "configure the cluster's proxy to send all traffic to one node"

@@ -121,7 +121,7 @@ public static class ServerCheck
             [
                 new Finding(
                     Severity.Notice,
-                    "mysql.not-transactional",
+                    Codes.Mysql.NotTransactional,
                     Sql.Name(schema),
                     $"has {tables} non-transactional tables: writes to them are blocked until they are captured",
                     "convert them: ALTER TABLE … ENGINE = InnoDB"
@@ -135,7 +135,7 @@ public static class ServerCheck
         var position = survey.Flavour.IsMariaDb ? "BINLOG MONITOR" : "REPLICATION CLIENT";
         if (survey["log_bin"] == "ON" && !grants.HasGlobal(position, "REPLICATION CLIENT", "SUPER"))
         {
-            yield return Lacks(position, "mysql.no-position", "the position of the binary log will not be known");
+            yield return Lacks(position, Codes.Mysql.NoPosition, "the position of the binary log will not be known");
         }
 
         if (survey.Flavour.HasInstanceLock && !grants.HasGlobal("BACKUP_ADMIN"))
@@ -143,13 +143,13 @@ public static class ServerCheck
             const string Without =
                 "DDL is not blocked and makes a backup fail; "
                 + "if two tables with the same definition swap names, Dr cannot detect it";
-            yield return Lacks("BACKUP_ADMIN", "mysql.no-instance-lock", Without);
+            yield return Lacks("BACKUP_ADMIN", Codes.Mysql.NoInstanceLock, Without);
         }
 
         if (survey.Galera is { IsWriter: false } && !grants.HasGlobal("SUPER"))
         {
             const string Without = "the node cannot be desynced, and a slow backup may stall the cluster";
-            yield return Lacks("SUPER", "mysql.no-desync", Without);
+            yield return Lacks("SUPER", Codes.Mysql.NoDesync, Without);
         }
 
         Finding Lacks(string right, string code, string without) =>

@@ -194,7 +194,7 @@ internal sealed class SnapshotSynchronizer(
     private Finding NoInstanceLock() =>
         new(
             Severity.Notice,
-            "mysql.no-instance-lock",
+            Codes.Mysql.NoInstanceLock,
             still.Control.Endpoint,
             "the account may not block DDL, so DDL during the backup fails the run. If two tables with the same definition swap "
                 + "names, Dr cannot detect it, and the point may have the rows of one under the name of the other",

@@ -175,7 +175,7 @@ internal sealed class SnapshotTaker(
     private Finding Refused(LockStrategy strategy, DatabaseException exception) =>
         new(
             Severity.Notice,
-            "mysql.lock-refused",
+            Codes.Mysql.LockRefused,
             dialer.Endpoint,
             $"refused {strategy.Name} although the account has the privilege, so another lock strategy was used: {exception.Message}",
             "ignore this if the provider reserves that privilege; otherwise check the account's roles"

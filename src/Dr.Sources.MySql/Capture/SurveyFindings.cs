@@ -49,7 +49,7 @@ internal static class SurveyFindings
             [
                 new Finding(
                     Severity.Notice,
-                    "mysql.no-global-lock",
+                    Codes.Mysql.NoGlobalLock,
                     endpoint,
                     "does not let the account lock the server or its tables: one connection reads everything, and no position is known",
                     "GRANT RELOAD, PROCESS ON *.*"
@@ -66,7 +66,7 @@ internal static class SurveyFindings
             [
                 new Finding(
                     Severity.Notice,
-                    "mysql.no-room",
+                    Codes.Mysql.NoRoom,
                     endpoint,
                     $"has {HumanText.Size(free.Value)} free in its data directory, and the captured schemas take {HumanText.Size(taken)}: "
                         + "a restored copy would not fit next to them, and a server with a full disk stalls",
@@ -77,7 +77,7 @@ internal static class SurveyFindings
     private static Finding Hidden(ServerSurvey survey, string endpoint) =>
         new(
             Severity.Notice,
-            "mysql.replication-hidden",
+            Codes.Mysql.ReplicationHidden,
             endpoint,
             survey.IsHiddenReplica
                 ? "is or was a replica, and does not let the account read the replica status: the age of its data is unknown"
@@ -88,7 +88,7 @@ internal static class SurveyFindings
     private static Finding RenamesHidden(string endpoint) =>
         new(
             Severity.Notice,
-            "mysql.renames-hidden",
+            Codes.Mysql.RenamesHidden,
             endpoint,
             "does not let the account detect table renames: if two tables with the same definition swap names during a backup, "
                 + "the point may have the rows of one under the name of the other",
@@ -98,7 +98,7 @@ internal static class SurveyFindings
     private static Finding Kept(ServerSurvey survey, string endpoint) =>
         new(
             Severity.Notice,
-            "mysql.tables-kept",
+            Codes.Mysql.TablesKept,
             endpoint,
             "keeps metadata locks on the tables read until the backup ends: ALTER TABLE has to wait, and other clients queue behind it",
             $"GRANT {(survey.Flavour.Version >= s_binlogAdmin ? "BINLOG ADMIN" : "SUPER")} ON *.*"
@@ -107,7 +107,7 @@ internal static class SurveyFindings
     private static Finding Unverified(string endpoint) =>
         new(
             Severity.Notice,
-            "mysql.unverified",
+            Codes.Mysql.Unverified,
             endpoint,
             "is reached over a network without certificate verification: an attacker could read the traffic or impersonate the server",
             "set mysql.tls.ca in dr.yaml to the CA of the server's certificate"
@@ -125,7 +125,7 @@ internal static class SurveyFindings
         {
             yield return new Finding(
                 Severity.Warning,
-                "mysql.galera-not-synced",
+                Codes.Mysql.GaleraNotSynced,
                 endpoint,
                 $"is {galera.LocalState}: it may be behind the cluster",
                 "wait until wsrep_local_state_comment says Synced, or capture another node"
@@ -136,7 +136,7 @@ internal static class SurveyFindings
         {
             yield return new Finding(
                 Severity.Notice,
-                "mysql.galera-writer",
+                Codes.Mysql.GaleraWriter,
                 endpoint,
                 "is the Galera node that takes writes, so it is not desynced: a slow backup may stall the cluster",
                 "capture another node: set mysql.host to that node, not to the proxy"
@@ -155,7 +155,7 @@ internal static class SurveyFindings
             ? null
             : new Finding(
                 Severity.Warning,
-                "mysql.galera-small",
+                Codes.Mysql.GaleraSmall,
                 endpoint,
                 $"the Galera cluster has {galera.ClusterSize} members; it needs 3 to survive losing one",
                 "recover the missing members"
@@ -167,7 +167,7 @@ internal static class SurveyFindings
         {
             yield return new Finding(
                 Severity.Warning,
-                "mysql.replication-filtered",
+                Codes.Mysql.ReplicationFiltered,
                 endpoint,
                 "is a replica that filters out changes to the captured schemas: rows are missing or stale",
                 "see Replicate_… in SHOW REPLICA STATUS (SHOW SLAVE STATUS); capture the source, or a replica without such filters"
@@ -180,7 +180,7 @@ internal static class SurveyFindings
         {
             yield return new Finding(
                 Severity.Warning,
-                "mysql.replication-stopped",
+                Codes.Mysql.ReplicationStopped,
                 endpoint,
                 $"is a replica that does not replicate from {channel.Primary}, so its data is as old as its last transaction: "
                     + (channel.WhyStopped ?? "its lag is unknown"),
@@ -191,7 +191,7 @@ internal static class SurveyFindings
         {
             yield return new Finding(
                 Severity.Warning,
-                "mysql.replication-lag",
+                Codes.Mysql.ReplicationLag,
                 endpoint,
                 $"is {lag} s behind its source; {options.MaximumLag.TotalSeconds:0} s are allowed (maximumLag)",
                 "wait for it, or capture another server"

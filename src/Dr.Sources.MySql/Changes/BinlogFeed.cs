@@ -39,7 +39,7 @@ internal sealed class BinlogFeed(MySqlOptions options, SourceContext context) : 
         return obstacle is var (why, hint)
             ? new Finding(
                 Severity.Warning,
-                "mysql.not-followed",
+                Codes.Mysql.NotFollowed,
                 session.Endpoint,
                 $"has no continuous protection: {why}",
                 hint

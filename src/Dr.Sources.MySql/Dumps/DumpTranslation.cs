@@ -122,7 +122,7 @@ internal sealed partial class DumpTranslation(IReadOnlyList<SchemaPlan> schemas,
     private static Finding NotRun(string what) =>
         new(
             Severity.Notice,
-            "mysql.statement-left-out",
+            Codes.Mysql.StatementLeftOut,
             "the dump",
             $"{what} was not run: it would change the server and not the schema",
             "run it manually if this server replaces the old one in replication"
@@ -131,7 +131,7 @@ internal sealed partial class DumpTranslation(IReadOnlyList<SchemaPlan> schemas,
     private static Finding NotRestored(string schema) =>
         new(
             Severity.Notice,
-            "mysql.schema-left-out",
+            Codes.Mysql.SchemaLeftOut,
             schema,
             "is in the dump and was not restored: it is a system schema, or has no tables",
             "create accounts manually: CREATE USER, GRANT"

@@ -1,4 +1,5 @@
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
@@ -192,7 +193,7 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
                 "it is empty in the point, and has replaced a schema with tables"
             )
             .AtBest(
-                report.OutcomeFindings.Any(finding => finding.Code == DefinitionWarnings.Code)
+                report.OutcomeFindings.Any(finding => finding.Code == Codes.Mysql.ChangeNotExact)
                     ? ItemState.NotChecked
                     : ItemState.Reached,
                 "the log does not determine the result of a replayed statement"

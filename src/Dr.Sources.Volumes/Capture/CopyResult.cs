@@ -86,7 +86,7 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
         {
             yield return new Finding(
                 Severity.Warning,
-                "volumes.abnormal",
+                Codes.Volumes.Abnormal,
                 name,
                 $"{anomaly}; this point keeps its snapshot of {HumanText.Time(Wanted.Earlier!.CapturedAt)}",
                 $"put its disk or its files back; if the change is intended, run `dr-service backup {cluster} --accept volumes:{name}`"
@@ -100,7 +100,7 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
                     ? $"was not copied, so this point has its snapshot of {HumanText.Time(stale.CapturedAt)}"
                 : "is not in this point";
             yield return FirstLineUnsealed(
-                new(Severity.Warning, "volumes.not-captured", name, $"{state}: {Problem.Message}", Problem.Hint)
+                new(Severity.Warning, Codes.Volumes.NotCaptured, name, $"{state}: {Problem.Message}", Problem.Hint)
             );
         }
 
@@ -123,7 +123,7 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
             yield return FirstLineUnsealed(
                 new(
                     Severity.Critical,
-                    "volumes.hook-failed",
+                    Codes.Volumes.HookFailed,
                     name,
                     $"the command after the copy failed, so the application may still be paused\n{AfterFailure}",
                     $"check the pod now, and correct {Wanted.Hook?.Key} in dr.yaml"

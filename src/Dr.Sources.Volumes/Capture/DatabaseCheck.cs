@@ -55,7 +55,7 @@ internal sealed class DatabaseCheck(VolumeOptions options, VolumeSurvey survey, 
                 list.Find([
                     new Finding(
                         Severity.Notice,
-                        "tools.missing",
+                        Codes.Tools.Missing,
                         server.Name,
                         $"is not on this machine; it is needed for {server.Purpose}",
                         server.Hint
@@ -143,7 +143,7 @@ internal sealed class DatabaseCheck(VolumeOptions options, VolumeSurvey survey, 
         if (chosen is null && isRunning)
         {
             var message = $"{engine} at /{path} will be copied file by file, and may then be unusable: {reason}";
-            list.Find([new Finding(Severity.Warning, "volumes.inconsistent", name, message, why.Hint)]);
+            list.Find([new Finding(Severity.Warning, Codes.Volumes.Inconsistent, name, message, why.Hint)]);
         }
     }
 

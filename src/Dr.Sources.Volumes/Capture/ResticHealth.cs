@@ -38,7 +38,7 @@ internal sealed class ResticHealth(LocalRestic restic, SourceStorage storage)
             ? null
             : new Finding(
                 Severity.Critical,
-                "volumes.snapshots-lost",
+                Codes.Volumes.SnapshotsLost,
                 VolumesFacts.Source,
                 $"{restic.Files.Description} has lost {HumanText.Count(lost, "snapshot")} of the last backup",
                 "find out what deletes objects there; `dr-restore list` shows the affected points as suspect"

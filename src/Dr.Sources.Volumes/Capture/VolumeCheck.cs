@@ -84,7 +84,7 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
     private static Finding NotCopied(WantedVolume wanted, DrException problem) =>
         new(
             Severity.Warning,
-            "volumes.not-captured",
+            Codes.Volumes.NotCaptured,
             wanted.Volume.Name,
             $"cannot be copied: {problem.Message}",
             problem.Hint

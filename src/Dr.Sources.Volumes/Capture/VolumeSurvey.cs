@@ -190,7 +190,7 @@ internal sealed class VolumeSurvey
     private static Finding Unused(string key) =>
         new(
             Severity.Warning,
-            "volumes.hook-unused",
+            Codes.Volumes.HookUnused,
             key,
             "applies to no volume that is backed up",
             "correct its selector in dr.yaml, or remove it"
@@ -251,7 +251,7 @@ internal sealed class VolumeSurvey
             Findings.Add(
                 new Finding(
                     Severity.Warning,
-                    "volumes.not-protected",
+                    Codes.Volumes.NotProtected,
                     volume.Name,
                     $"the data of the PersistentVolume {volume.Volume} is not protected: its type is {volume.Type}",
                     volume.MountedType is null

@@ -81,7 +81,7 @@ public sealed record VolumeSnapshot
     public Finding Inconsistent(string message, string remedy) =>
         new(
             Severity.Warning,
-            "volumes.inconsistent",
+            Codes.Volumes.Inconsistent,
             Name,
             message,
             LastConsistentPoint is { } point ? $"{remedy}; the point {point} has its last consistent snapshot" : remedy

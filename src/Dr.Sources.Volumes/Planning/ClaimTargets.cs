@@ -10,7 +10,6 @@ namespace Dr.Sources.Volumes.Planning;
 /// <summary>Chooses where the files of the claims go that the same run restores. Pure.</summary>
 internal static class ClaimTargets
 {
-    public const string KeptCode = "volumes.kept";
     public const string Recreated = "its PersistentVolume is not the captured one";
 
     /// <param name="withFiles">The claims in use whose volumes were seen to hold files.</param>
@@ -105,7 +104,7 @@ internal static class ClaimTargets
     public static Finding Kept(string name, string why, bool hasSurvived) =>
         new(
             hasSurvived ? Severity.Notice : Severity.Warning,
-            KeptCode,
+            Codes.Volumes.Kept,
             name,
             $"{(hasSurvived ? "keeps its surviving files" : "is left as it is")}, because {why}",
             "to replace them with those of the point, stop its pods and restore the claim with --overwrite"

@@ -13,8 +13,6 @@ namespace Dr.Sources.Volumes.Planning;
 /// <summary>Decides what happens to volumes that are not directories of a node. Pure.</summary>
 internal static class FillPlanner
 {
-    public const string ReattachedCode = "volumes.reattached";
-
     public static string ClassOf(VolumeSnapshot snapshot) => snapshot.StorageClass ?? PlannedClaim.NoClass;
 
     /// <summary>Whether a rebuild does not simply put its files into a directory of a node.</summary>
@@ -59,7 +57,7 @@ internal static class FillPlanner
     public static Finding Reattached(VolumeSnapshot snapshot, string why) =>
         new(
             Severity.Notice,
-            ReattachedCode,
+            Codes.Volumes.Reattached,
             snapshot.Name,
             $"keeps the files of its surviving storage, because {why}",
             $"to replace them with those of the point, stop its pods and run `dr-restore restore pvc/{snapshot.Name} --overwrite`"

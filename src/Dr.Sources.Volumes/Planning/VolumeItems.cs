@@ -20,7 +20,7 @@ internal static class VolumeItems
         var captured = facts.Snapshots.Select(snapshot => snapshot.Name);
         var restored = volumes.Destinations().Select(target => target.Snapshot.Name).ToList();
         var absent = source
-            .Findings.Where(finding => finding.Code is "volumes.not-captured" or "volumes.not-protected")
+            .Findings.Where(finding => finding.Code is Codes.Volumes.NotCaptured or Codes.Volumes.NotProtected)
             .ExceptBy(captured, finding => finding.Subject)
             .Where(finding =>
                 plan.Claims is null && VolumesPlanner.IsRequested(plan.Inventory.RequiredVolumes, finding.Subject, null)
@@ -60,7 +60,7 @@ internal static class VolumeItems
 
     /// <summary>Whether a finding says that a volume keeps its surviving files, as requested.</summary>
     public static bool IsSurvival(Finding finding) =>
-        finding is { IsDegrading: false, Code: ClaimTargets.KeptCode or FillPlanner.ReattachedCode };
+        finding is { IsDegrading: false, Code: Codes.Volumes.Kept or Codes.Volumes.Reattached };
 
     private static Finding? CauseOf(RestoreReport report, string name) =>
         report.OutcomeFindings.LastOrDefault(finding => finding.Subject == name && finding.IsDegrading)
@@ -71,8 +71,8 @@ internal static class VolumeItems
         IsSurvival(finding)
             ? RestoreItem.Kept(Part, finding.Subject, finding.Message)
             : new RestoreItem(Part, finding.Subject).AtBest(
-                finding.Code == FillPlanner.ReattachedCode
-                || (finding.Code == ClaimTargets.KeptCode && plan.RequiredVolumes.KeepsFiles)
+                finding.Code == Codes.Volumes.Reattached
+                || (finding.Code == Codes.Volumes.Kept && plan.RequiredVolumes.KeepsFiles)
                     ? ItemState.NotChecked
                     : ItemState.NotRestored,
                 finding.Message

@@ -97,7 +97,7 @@ internal static class VolumesPlanner
     }
 
     public static Finding Skip(VolumeSnapshot snapshot, DrException cause) =>
-        new(Severity.Warning, "volumes.not-restored", snapshot.Name, cause.Message, cause.Hint);
+        new(Severity.Warning, Codes.Volumes.NotRestored, snapshot.Name, cause.Message, cause.Hint);
 
     /// <summary>Whether the inventory asks for a volume.</summary>
     /// <param name="volume">The name of its PersistentVolume, if that is known.</param>
@@ -135,7 +135,7 @@ internal static class VolumesPlanner
             .Concat(volumes.Fills.Select(fill => FillPlanner.DecisionOf(plan, fill)))
             .Concat(
                 volumes
-                    .Skipped.Where(finding => finding.Code == FillPlanner.ReattachedCode)
+                    .Skipped.Where(finding => finding.Code == Codes.Volumes.Reattached)
                     .Select(finding => new Decision(
                         $"volume {finding.Subject}",
                         "reattached, keeps its own files",

@@ -80,21 +80,21 @@ internal sealed class DatabaseRows(Manifest manifest, DatabaseHistory history)
         {
             SourceProofState.Failed => new(
                 Severity.Critical,
-                DatabaseHistory.DamagedCode,
+                Codes.Proof.DatabaseDamaged,
                 database.Name,
                 $"{what} is damaged in {manifest.Id}: {verdict.Reason}",
                 Remedy(database)
             ),
             SourceProofState.Abnormal => new(
                 Severity.Warning,
-                "volumes.inconsistent",
+                Codes.Volumes.Inconsistent,
                 database.Name,
                 $"{what} is not usable: {verdict.Reason}",
                 verdict.Hint
             ),
             _ => new(
                 Severity.Notice,
-                TrialReport.NotCoveredCode,
+                Codes.Proof.NotCovered,
                 database.Name,
                 $"{what} was only read: {verdict.Reason}",
                 verdict.Hint

@@ -42,7 +42,7 @@ internal sealed class BlockAction(HostSet hosts, TargetApi api) : IStepAction
                 findings.Add(
                     new Finding(
                         Severity.Warning,
-                        "volumes.not-restored",
+                        Codes.Volumes.NotRestored,
                         fill.Claim,
                         "was not restored: the restored cluster has no such bound claim",
                         $"restore it with `dr-restore restore pvc/{fill.Claim}`"

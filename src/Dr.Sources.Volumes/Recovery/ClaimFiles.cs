@@ -111,7 +111,7 @@ internal sealed class ClaimFiles(VolumeTools tools, TargetApi api)
     public static Finding Unpinned(VolumeSnapshot snapshot) =>
         new(
             Severity.Warning,
-            "volumes.not-pinned",
+            Codes.Volumes.NotPinned,
             snapshot.Name,
             $"has no node affinity, so a pod finds the restored files only on one node, probably {snapshot.Node}",
             "check on which node its pod runs, unless all nodes share that directory"

@@ -71,7 +71,7 @@ internal sealed class FillAction(VolumeTools tools, RestoreSource.FromPoint sour
                     findings.Add(
                         new Finding(
                             Severity.Critical,
-                            "volumes.restore-failed",
+                            Codes.Volumes.RestoreFailed,
                             fill.Snapshot.Name,
                             exception.Message,
                             $"{exception.Hint}; then run `dr-restore resume {plan.Run}`"

@@ -84,7 +84,7 @@ internal static class FillCheck
     private static Finding NotBound(VolumeSnapshot snapshot, FilledVolume filled) =>
         new(
             Severity.Warning,
-            "volumes.not-restored",
+            Codes.Volumes.NotRestored,
             snapshot.Name,
             $"its files are in the PersistentVolume {filled.Volume}, but the claim {filled.Claim} is not bound to that",
             "if a controller has created the claim again, stop its pods and restore it with --overwrite"

@@ -119,7 +119,7 @@ internal sealed class MoveAction(string name, TargetApi api) : IStepAction
     private static Finding NotMoved(VolumeTarget target, string why) =>
         new(
             Severity.Warning,
-            "volumes.not-moved",
+            Codes.Volumes.NotMoved,
             target.Snapshot.Name,
             $"its files are in {target.Path} on {target.Host}, but the PersistentVolume {target.Volume} does not point there: {why}",
             $"to use these files, stop its pod and restore it with `--only volumes --select PersistentVolume/{target.Volume}`"
@@ -134,7 +134,7 @@ internal sealed class MoveAction(string name, TargetApi api) : IStepAction
     private static Finding Homeless(VolumeSnapshot snapshot) =>
         new(
             Severity.Warning,
-            "volumes.not-restored",
+            Codes.Volumes.NotRestored,
             snapshot.Name,
             $"was not restored: no host of the inventory replaces its node {snapshot.Node}",
             $"if that node is lost, name its replacement under volumes.nodes, and restore with `--only volumes --select PersistentVolume/{snapshot.Volume}`"

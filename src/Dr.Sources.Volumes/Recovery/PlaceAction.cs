@@ -80,7 +80,7 @@ internal sealed class PlaceAction(HostSet hosts, TargetCheck check) : IStepActio
     public static Finding Partial(VolumeSnapshot snapshot) =>
         new(
             Severity.Warning,
-            "volumes.partial",
+            Codes.Volumes.Partial,
             snapshot.Name,
             snapshot.IsIncomplete
                 ? "lacks the files that the backup could not read"

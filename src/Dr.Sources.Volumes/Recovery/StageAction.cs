@@ -55,7 +55,7 @@ internal sealed class StageAction(VolumeTools tools, HostSet hosts, RestoreSourc
                 findings.Add(
                     new Finding(
                         Severity.Critical,
-                        "volumes.restore-failed",
+                        Codes.Volumes.RestoreFailed,
                         target.Snapshot.Name,
                         exception.Message,
                         $"{exception.Hint}; then run `dr-restore resume {plan.Run}`"

@@ -135,7 +135,7 @@ internal sealed class TargetCheck(HostSet hosts, TargetApi api, IReadOnlyList<Vo
         from mount in MissingMounts(target, node)
         select new Finding(
             Severity.Warning,
-            "volumes.not-mounted",
+            Codes.Volumes.NotMounted,
             target.Snapshot.Name,
             $"{mount} on {target.Host} was a mount point at the backup, and is not now: mounting its disk will hide the restored files",
             "if the volume still has a disk of its own, mount it and restore again"

@@ -35,7 +35,7 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
         catch (DrException exception)
         {
             return new PreflightReport([
-                new Finding(Severity.Critical, "volumes.no-restic", "restic", exception.Message, exception.Hint),
+                new Finding(Severity.Critical, Codes.Volumes.NoRestic, "restic", exception.Message, exception.Hint),
             ]);
         }
     }

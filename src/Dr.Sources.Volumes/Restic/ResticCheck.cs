@@ -42,7 +42,7 @@ internal static class ResticCheck
     public static Finding Damaged(ResticFiles files, string detail) =>
         new(
             Severity.Critical,
-            "volumes.damaged",
+            Codes.Volumes.Damaged,
             VolumesFacts.Source,
             $"{files.Description} is damaged: {detail}",
             RepairHint

@@ -32,7 +32,7 @@ internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage) 
             [
                 new Finding(
                     Severity.Warning,
-                    "volumes.not-pruned",
+                    Codes.Volumes.NotPruned,
                     $"{storage.Layout.Cluster}",
                     $"the data of removed points may remain in the store: {exception.Message}",
                     exception.Hint

@@ -63,7 +63,7 @@ public sealed class SandboxTrialTests(EtcdSourceFixture source) : IDisposable
         Assert.Null(whole.Passed);
         Assert.StartsWith("2 objects read", Assert.Single(whole.Covered).Text, StringComparison.Ordinal);
         var reported = Assert.Single(whole.Findings);
-        Assert.Equal((TrialReport.NotCoveredCode, Severity.Warning), (reported.Code, reported.Severity));
+        Assert.Equal(("proof.not-covered", Severity.Warning), (reported.Code, reported.Severity));
         Assert.False(changed.Passed);
     }
 

@@ -33,10 +33,10 @@ public sealed class DamagedProofTests : IDisposable
         await _fixture.ProveAsync(point, ProofLevel.Opened, passed: true);
 
         Assert.Equal(PointState.Suspect, listing.Points[0].State);
-        Assert.Equal(DamagedProof.Code, Assert.Single(listing.Findings).Code);
+        Assert.Equal("point.proof-damaged", Assert.Single(listing.Findings).Code);
         Assert.Equal(PointState.Proven, (await _fixture.ListAsync()).Points[0].State);
         Assert.Equal(
-            DamagedProof.Code,
+            "point.proof-damaged",
             Assert.Single(await _fixture.Catalog.CheckProofsAsync(point, CancellationToken.None)).Code
         );
     }

@@ -35,7 +35,7 @@ public sealed class PartialPointTests : IDisposable
         Assert.True(report.Degraded);
         Assert.Contains("private-name", Assert.Single(report.Findings).Message, StringComparison.Ordinal);
         var stored = Assert.Single(point.Manifest.Findings);
-        Assert.Equal((SourceFailure.Code, "objects"), (stored.Code, stored.Subject));
+        Assert.Equal(("point.source-missing", "objects"), (stored.Code, stored.Subject));
         Assert.EndsWith("first line", stored.Message, StringComparison.Ordinal);
     }
 

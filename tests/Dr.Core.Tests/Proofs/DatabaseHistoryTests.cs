@@ -61,7 +61,7 @@ public sealed class DatabaseHistoryTests
             Passed = true,
             At = DateTimeOffset.UnixEpoch.AddDays(night),
             By = new CreatedBy("dr-test", "0", "test"),
-            Findings = [new Finding(Severity.Critical, DatabaseHistory.DamagedCode, Name, word)],
+            Findings = [new Finding(Severity.Critical, "proof.database-damaged", Name, word)],
             Databases = [Row(Enum.Parse<SourceProofState>(word[1..]))],
         };
 }

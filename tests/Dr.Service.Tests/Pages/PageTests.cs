@@ -198,7 +198,7 @@ public sealed partial class PageTests : IAsyncLifetime
     {
         const string Skipped = "objects was not tried: there is no kube-apiserver on this machine";
         await _fixture.StartAsync();
-        var finding = new Finding(Severity.Notice, TrialReport.NotCoveredCode, "objects", Skipped);
+        var finding = new Finding(Severity.Notice, "proof.not-covered", "objects", Skipped);
         await _fixture.Programs.Points.ProveAsync(await _fixture.PointAsync(), finding);
 
         Assert.Contains("Yes.", await _fixture.ReadAsync("/"), StringComparison.Ordinal);

@@ -171,7 +171,7 @@ public sealed class PauseTests : IDisposable
         var (cluster, dispatcher) = (service.Get<DrConfiguration>().Clusters[0], service.Get<AlertDispatcher>());
         await service.Get<ProtectionTracker>().RefreshAsync(cluster, CancellationToken.None);
         await dispatcher.TurnAsync(CancellationToken.None);
-        return dispatcher.Troubles.Where(trouble => trouble.Code == PausedBackupAlerts.Code);
+        return dispatcher.Troubles.Where(trouble => trouble.Code == "work.backup-paused");
     }
 
     /// <summary>Moves the start of the pause back by a day.</summary>

@@ -52,23 +52,23 @@ public sealed class RehearsalTests(EtcdSourceFixture source, SharedApiServer ser
         var harmful = await Assert.ThrowsAsync<DrException>(() =>
             _fixture.Restore.RunAsync(objects, restore, Cancellation)
         );
-        _fixture.Configure(setup => setup with { Accepted = [Acceptance.SourceReachable] });
+        _fixture.Configure(setup => setup with { Accepted = ["rehearsal.source-reachable"] });
         var report = await _fixture.RunAsync(restore, Cancellation);
 
         Assert.Contains("not isolated from the real cluster", refused.Message, StringComparison.Ordinal);
         Assert.Contains(
-            $"cannot reach production, continue with `--accept {Acceptance.SourceReachable}",
+            $"cannot reach production, continue with `--accept {"rehearsal.source-reachable"}",
             refused.Hint,
             StringComparison.Ordinal
         );
         Assert.Contains("would write into it", harmful.Message, StringComparison.Ordinal);
         Assert.Contains(
-            $"--accept {Acceptance.SourceReachable},{Acceptance.TargetIsSource}",
+            $"--accept {"rehearsal.source-reachable"},{"rehearsal.target-is-source"}",
             harmful.Hint,
             StringComparison.Ordinal
         );
         Assert.False(report.Degraded, string.Join("\n", report.Findings));
-        Assert.Contains(report.Findings, finding => finding.Code == Acceptance.SourceReachable);
+        Assert.Contains(report.Findings, finding => finding.Code == "rehearsal.source-reachable");
         Assert.Equal(50, report.Etcd!.Keys);
         Assert.Equal(revision, await cluster.Gateway.RevisionAsync(Cancellation));
     }
@@ -105,7 +105,7 @@ public sealed class RehearsalTests(EtcdSourceFixture source, SharedApiServer ser
         Assert.Contains("etcd.oldEndpoints", refused.Hint, StringComparison.Ordinal);
         Assert.Contains("not isolated from the real cluster", opened.Message, StringComparison.Ordinal);
         Assert.Equal(5, report.Etcd!.Healthy);
-        Assert.DoesNotContain(report.Findings, finding => finding.Code == Acceptance.SourceReachable);
+        Assert.DoesNotContain(report.Findings, finding => finding.Code == "rehearsal.source-reachable");
     }
 
     /// <summary>The facts of a point about that server's objects. The point contains no objects.</summary>

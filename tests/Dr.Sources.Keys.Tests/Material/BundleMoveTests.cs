@@ -150,7 +150,7 @@ public sealed class BundleMoveTests : IDisposable
 
         Assert.Equal(certificate, files[1]);
         var finding = Assert.Single(findings);
-        Assert.Equal((BundleMove.NotRenewed, certificate.Path), (finding.Code, finding.Subject));
+        Assert.Equal(("keys.not-renewed", certificate.Path), (finding.Code, finding.Subject));
     }
 
     [Theory]

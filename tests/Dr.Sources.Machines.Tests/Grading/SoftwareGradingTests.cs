@@ -155,7 +155,7 @@ public sealed class SoftwareGradingTests
         var finding = Assert.Single(SoftwareGrading.Evaluate(host, s_now, _ => comes, false));
 
         Assert.Equal((Severity.Critical, code), (finding.Severity, finding.Code));
-        Assert.DoesNotContain("certificate.peer-name", Acceptance.Codes);
+        Assert.DoesNotContain("certificate.peer-name", Acceptance.Acceptable);
     }
 
     [Fact]

@@ -19,7 +19,7 @@ public sealed class RouteProofTests
         var again = await proof.ComesBackAsync("node1", Cancellation);
 
         Assert.NotNull(without);
-        Assert.Equal((LoadBalancerFindings.NoAnswerCode, "127.0.0.1:1"), (without.Code, without.Subject));
+        Assert.Equal(("load-balancer.no-answer", "127.0.0.1:1"), (without.Code, without.Subject));
         Assert.Equal(without, again);
     }
 }

@@ -63,7 +63,7 @@ public sealed class ContainerServicesTests
         );
 
         var reported = Assert.Single(outcome.Findings);
-        Assert.Equal((WithoutDeadWorkers.NotReadyCode, Severity.Critical), (reported.Code, reported.Severity));
+        Assert.Equal(("services.not-ready", Severity.Critical), (reported.Code, reported.Severity));
         Assert.StartsWith("rancher on rancher-1 is not ready", reported.Message, StringComparison.Ordinal);
         Assert.Contains($"{broken.Name} does not stay up", reported.Message, StringComparison.Ordinal);
         Assert.Contains("no key", reported.Message, StringComparison.Ordinal);

@@ -24,7 +24,7 @@ public sealed class DamagedDataTests
         var outcome = await StartAsync(role, found);
 
         var reported = Assert.Single(outcome.Findings);
-        Assert.Equal(StartServicesAction.NotStartedCode, reported.Code);
+        Assert.Equal("services.not-started", reported.Code);
         Assert.Contains("this is damaged", reported.Message, StringComparison.Ordinal);
     }
 

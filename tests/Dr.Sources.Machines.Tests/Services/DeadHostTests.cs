@@ -34,7 +34,7 @@ public sealed class DeadHostTests
             outcome =>
             {
                 var reported = Assert.Single(outcome.Findings);
-                Assert.Equal((WithoutDeadWorkers.NotReadyCode, "one"), (reported.Code, reported.Subject));
+                Assert.Equal(("services.not-ready", "one"), (reported.Code, reported.Subject));
                 Assert.Contains(
                     "dr-restore resume run-20261122T031000Z-000001",
                     reported.Hint,
@@ -152,7 +152,7 @@ public sealed class DeadHostTests
         var started = await start.ExecuteAsync(then, Cancellation);
 
         var reported = Assert.Single(stopped.Findings);
-        Assert.Equal((WithoutDeadWorkers.NotReadyCode, "one"), (reported.Code, reported.Subject));
+        Assert.Equal(("services.not-ready", "one"), (reported.Code, reported.Subject));
         // why: a second attempt would have added another finding
         Assert.Same(reported, Assert.Single(started.Findings));
     }

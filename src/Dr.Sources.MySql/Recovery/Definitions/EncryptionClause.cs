@@ -17,7 +17,7 @@ internal static partial class EncryptionClause
     public static Finding Refused(string statement, string schema, DatabaseException refusal) =>
         new(
             Severity.Warning,
-            "mysql.clause-skipped",
+            Codes.Mysql.ClauseSkipped,
             $"{schema}.{SqlScan.Names(statement).First()}",
             $"was encrypted, and is stored unencrypted on this server: {refusal.Message}",
             "give the server a keyring or a key management plugin, then ALTER TABLE … ENCRYPTION='Y' (MariaDB: ENCRYPTED=YES)"

@@ -11,9 +11,6 @@ namespace Dr.Sources.MySql.Recovery.Definitions;
 /// <summary>Creates views last, because a view may read another schema. Reports views whose dependencies are still missing.</summary>
 internal sealed class LastViews(TargetServer server)
 {
-    /// <summary>The finding code for a view that was not created; the subject is <c>schema.view</c>.</summary>
-    public const string NotMade = "mysql.view-broken";
-
     private readonly List<LastView> _left = [];
 
     /// <summary>Extracts the views, with their settings, from a schema's script while it runs.</summary>
@@ -97,7 +94,7 @@ internal sealed class LastViews(TargetServer server)
         public Finding Finding =>
             new(
                 Severity.Warning,
-                NotMade,
+                Codes.Mysql.ViewBroken,
                 $"{schema}.{Name}",
                 $"the view was not created, because it reads objects that are not on this server or that this account may not read: {Missing}",
                 "also restore the schema that it reads (the cluster's mysql.schemas in dr.yaml), or create it manually from the point's code script"

@@ -39,7 +39,7 @@ internal static class OldNames
         where renamed.Name != renamed.Target && OwnSchema.IsNamedIn(definition.Sql, renamed.Name)
         select new Finding(
             Severity.Warning,
-            "mysql.old-schema-named",
+            Codes.Mysql.OldSchemaNamed,
             $"{schema}.{definition.Name}",
             $"the {kind} names the schema {renamed.Name}, which was restored as {renamed.Target}: it still uses the old schema, or fails",
             $"check its definition, and recreate it with {renamed.Target} if needed; or restore the schema under its original name"

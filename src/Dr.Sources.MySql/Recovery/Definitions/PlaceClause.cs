@@ -21,7 +21,7 @@ internal static partial class PlaceClause
         {
             yield return new Finding(
                 Severity.Warning,
-                "mysql.clause-skipped",
+                Codes.Mysql.ClauseSkipped,
                 $"{schema}.{SqlScan.Names(statement).First()}",
                 $"was created in the server's default location, without {string.Join(", ", places)}",
                 "make sure that there is enough free space for it; to move it, recreate it manually in the other location"

@@ -23,7 +23,7 @@ internal static partial class SkippedClauses
             [
                 new Finding(
                     Severity.Warning,
-                    "mysql.clause-skipped",
+                    Codes.Mysql.ClauseSkipped,
                     $"{schema}.{SqlScan.Names(definition).First()}",
                     $"{flavour} ignores {string.Join(", ", skipped.Distinct())} in the captured definition",
                     "check whether this affects Rancher, or restore onto a server of the captured flavour and version"

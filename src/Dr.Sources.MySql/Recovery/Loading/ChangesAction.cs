@@ -133,7 +133,7 @@ internal sealed class ChangesAction(TargetServer server, PointScripts scripts, C
     private static Finding Skipped(int count) =>
         new(
             Severity.Warning,
-            "mysql.event-changes-skipped",
+            Codes.Mysql.EventChangesSkipped,
             "events",
             $"{HumanText.Count(count, "statement")} that created, altered or dropped events were not replayed: events are those of the point",
             "compare SHOW EVENTS with what you expect"

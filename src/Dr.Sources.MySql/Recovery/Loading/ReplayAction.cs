@@ -93,7 +93,7 @@ internal sealed class ReplayAction(TargetServer server, string path, TimeProvide
     private Finding Unverified() =>
         new(
             Severity.Warning,
-            "mysql.dump-may-be-truncated",
+            Codes.Mysql.DumpMayBeTruncated,
             Path.GetFileName(path),
             "every statement was loaded, but the file has no end marker, so Dr cannot determine whether it is complete",
             "compare the tables and row counts with the original; make dumps without --compact"

@@ -24,7 +24,7 @@ internal static partial class CodeRules
         {
             yield return new Finding(
                 Severity.Critical,
-                "mysql.function-creators",
+                Codes.Mysql.FunctionCreators,
                 state.Endpoint,
                 $"{schema} has functions that are declared neither DETERMINISTIC, NO SQL nor READS SQL DATA ({string.Join(", ", functions)}), "
                     + "and these cannot be created while the binary log is on",

@@ -31,7 +31,7 @@ internal static class ContentsRules
             .Where(group => !state.Engines.Contains(group.Key))
             .Select(group => new Finding(
                 Severity.Critical,
-                "mysql.engine-missing",
+                Codes.Mysql.EngineMissing,
                 schema.Name,
                 $"{group.Count()} tables use {group.Key} (for example {group.First().Name}), which this server does not have",
                 "install the engine, or restore onto a server of the captured flavour"
@@ -45,7 +45,7 @@ internal static class ContentsRules
         {
             yield return new Finding(
                 Severity.Warning,
-                "mysql.galera-unreplicated",
+                Codes.Mysql.GaleraUnreplicated,
                 schema.Name,
                 $"{tables.Count} tables do not use InnoDB (for example {tables[0]}), and Galera does not replicate their rows",
                 "after the restore: ALTER TABLE … ENGINE = InnoDB, on this node"
@@ -71,7 +71,7 @@ internal static class ContentsRules
             .Data.Where(data => sizes[data.Name] > most && replicated.Contains(data.Parts[0].Table))
             .Select(data => new Finding(
                 Severity.Warning,
-                "mysql.galera-write-set",
+                Codes.Mysql.GaleraWriteSet,
                 $"{schema.Name}.{data.Parts[0].Table}",
                 $"is loaded in one transaction of about {HumanText.Size(sizes[data.Name])}, and Galera refuses those above {HumanText.Size(most)} (wsrep_max_ws_size)",
                 "SET GLOBAL wsrep_trx_fragment_size = 67108864 for the duration of the restore (MariaDB 10.4 or later), or restore onto a server without Galera"
@@ -84,7 +84,7 @@ internal static class ContentsRules
         {
             yield return new Finding(
                 Severity.Critical,
-                "mysql.sequence-missing",
+                Codes.Mysql.SequenceMissing,
                 schema.Name,
                 $"has {schema.Sequences.Count} sequences (for example {schema.Sequences[0].Name}), which {state.Flavour} does not have",
                 "restore onto MariaDB 10.3 or later"
@@ -100,7 +100,7 @@ internal static class ContentsRules
             .Distinct(StringComparer.OrdinalIgnoreCase)
             .Select(collation => new Finding(
                 Severity.Critical,
-                "mysql.collation-missing",
+                Codes.Mysql.CollationMissing,
                 schema.Name,
                 $"the collation {collation} is unknown to {state.Flavour}",
                 "restore onto a server of the captured flavour and version, or a newer one"
@@ -117,7 +117,7 @@ internal static class ContentsRules
         {
             yield return new Finding(
                 Severity.Critical,
-                "mysql.function-creators",
+                Codes.Mysql.FunctionCreators,
                 state.Endpoint,
                 $"{owner} has functions or triggers, and creating them requires SUPER while the binary log is on",
                 "SET GLOBAL log_bin_trust_function_creators = ON for the duration of the restore"
@@ -134,7 +134,7 @@ internal static class ContentsRules
         {
             yield return new Finding(
                 Severity.Notice,
-                "mysql.event-scheduler",
+                Codes.Mysql.EventScheduler,
                 state.Endpoint,
                 $"{schema.Name} has enabled events, and event_scheduler is off",
                 "SET GLOBAL event_scheduler = ON when the restored database goes into service"

@@ -31,7 +31,7 @@ internal static class DefinerRules
                 .Where(definer => !known.Contains(definer))
                 .Select(missing => new Finding(
                     Severity.Warning,
-                    "mysql.definer-missing",
+                    Codes.Mysql.DefinerMissing,
                     missing,
                     $"views, routines, triggers or events of {schema} run as {missing}, and there is no such account: they fail when they are used",
                     "create the account with its original privileges; accounts are not part of a point"
@@ -40,7 +40,7 @@ internal static class DefinerRules
             [
                 new Finding(
                     Severity.Notice,
-                    "mysql.definers-hidden",
+                    Codes.Mysql.DefinersHidden,
                     state.Account,
                     $"may not list accounts; views, routines, triggers or events of {schema} run as {string.Join(", ", others)}, and fail when used if that account is missing",
                     "check for them as an administrator (SELECT User, Host FROM mysql.user), or GRANT SELECT (User, Host) ON mysql.user TO that account"
@@ -56,7 +56,7 @@ internal static class DefinerRules
         {
             yield return new Finding(
                 severity,
-                "mysql.definer-right",
+                Codes.Mysql.DefinerRight,
                 state.Account,
                 $"may not create objects with another definer, and {schema} has some ({string.Join(", ", others)})",
                 $"GRANT {right} ON *.* TO that account for the duration of the restore"
@@ -68,7 +68,7 @@ internal static class DefinerRules
             // Usually all definers exist. If one does not, the run can be resumed after granting the privilege.
             yield return new Finding(
                 state.Accounts is null ? Severity.Warning : severity,
-                "mysql.definer-right",
+                Codes.Mysql.DefinerRight,
                 state.Account,
                 $"may not create objects whose definer does not exist; {schema} has code defined by {string.Join(", ", others)}",
                 $"if one of them is missing, create it, or GRANT {NameMissing} ON *.* TO the restoring account for the duration of the restore"
@@ -79,7 +79,7 @@ internal static class DefinerRules
         {
             yield return new Finding(
                 Severity.Warning,
-                "mysql.definer-right",
+                Codes.Mysql.DefinerRight,
                 state.Account,
                 $"may not create objects whose definer has SYSTEM_USER, as root does; {schema} has code defined by {string.Join(", ", others)}",
                 "if one of them has it, GRANT SYSTEM_USER ON *.* TO that account for the duration of the restore"
@@ -98,7 +98,7 @@ internal static class DefinerRules
         {
             yield return new Finding(
                 state.HasRoles ? Severity.Warning : Severity.Critical,
-                "mysql.routines-hidden",
+                Codes.Mysql.RoutinesHidden,
                 state.Account,
                 $"may not read routines with another definer, so those of {schema.Name} could be created but not verified",
                 $"GRANT {PrivilegeCheck.RoutinesStatement(state.Flavour)} TO that account for the duration of the restore"

@@ -23,7 +23,7 @@ internal static partial class FlavourRules
         group one.What by one.Name into found
         select new Finding(
             Severity.Critical,
-            "mysql.no-equivalent",
+            Codes.Mysql.NoEquivalent,
             $"{schema.Name}.{found.Key}",
             $"has {string.Join(", ", found.Distinct())}, for which {state.Flavour} has no equivalent",
             "restore onto a server of the captured flavour and version, or change it on the old server and capture again"

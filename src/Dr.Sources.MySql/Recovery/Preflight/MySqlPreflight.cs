@@ -51,7 +51,7 @@ internal sealed class MySqlPreflight(MySqlInventory inventory, DatabaseFreeSpace
         {
             var silent = new Finding(
                 Severity.Critical,
-                "mysql.unreachable",
+                Codes.Mysql.Unreachable,
                 inventory.Address,
                 exception.Message,
                 exception.Hint

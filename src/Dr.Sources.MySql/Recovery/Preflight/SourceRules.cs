@@ -51,13 +51,13 @@ internal static class SourceRules
             yield return inventory.Overwrite == OverwriteMode.Replace
                 ? new Finding(
                     Severity.Warning,
-                    "mysql.schema-replaced",
+                    Codes.Mysql.SchemaReplaced,
                     name,
                     $"holds {objects} objects, and mysql.overwrite is replace: a run drops them all"
                 )
                 : new Finding(
                     Severity.Critical,
-                    "mysql.schema-in-use",
+                    Codes.Mysql.SchemaInUse,
                     name,
                     $"holds {objects} objects already; a restore goes into an empty schema only",
                     MySqlPlanner.InTheWay(schema, name)
@@ -72,7 +72,7 @@ internal static class SourceRules
         {
             yield return new Finding(
                 state.HasRoles ? Severity.Warning : Severity.Critical,
-                "mysql.privileges",
+                Codes.Mysql.Privileges,
                 state.Account,
                 $"may not {string.Join(", ", missing)} on {schema}{(state.HasRoles ? ", unless a role allows it" : "")}",
                 $"GRANT ALL PRIVILEGES ON `{schema}`.* TO that account, or restore with another one"
@@ -91,7 +91,7 @@ internal static class SourceRules
         {
             yield return new Finding(
                 Severity.Notice,
-                "mysql.room-unknown",
+                Codes.Mysql.RoomUnknown,
                 state.Endpoint,
                 $"its free space is not visible from this machine; the restore needs {HumanText.Size(wanted)}, twice the size of the scripts",
                 $"on the server: df -h {state.Survey["datadir"]}; or add its machine to the inventory's hosts, with the role database"
@@ -102,7 +102,7 @@ internal static class SourceRules
         {
             yield return new Finding(
                 state.FreeBytes < source.PlainSize && !drops ? Severity.Critical : Severity.Warning,
-                "mysql.no-room",
+                Codes.Mysql.NoRoom,
                 state.Endpoint,
                 $"{HumanText.Size(state.FreeBytes.Value)} are free in {state.Survey["datadir"]}{(drops ? ", not counting what the run drops" : "")}; the restore needs {HumanText.Size(wanted)}, twice the size of the scripts",
                 "free space there, or restore onto a server with more"
@@ -116,7 +116,7 @@ internal static class SourceRules
         {
             yield return new Finding(
                 Severity.Critical,
-                "mysql.packet-too-small",
+                Codes.Mysql.PacketTooSmall,
                 state.Endpoint,
                 $"max_allowed_packet is {HumanText.Size(most)}; the largest statement has {HumanText.Size(source.LargestStatement.Value)}",
                 $"SET GLOBAL max_allowed_packet = {((source.LargestStatement.Value >> 20) + 1) << 20}, and the same in the server's configuration"
@@ -131,7 +131,7 @@ internal static class SourceRules
         {
             yield return new Finding(
                 there == 0 ? Severity.Critical : Severity.Warning,
-                "mysql.table-name-case",
+                Codes.Mysql.TableNameCase,
                 state.Endpoint,
                 $"lower_case_table_names is {here}; it was {there} on the captured server, so table names would change",
                 $"use a server that was initialised with lower_case_table_names = {there}"

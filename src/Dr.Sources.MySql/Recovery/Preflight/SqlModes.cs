@@ -61,7 +61,7 @@ internal sealed partial class SqlModes(ServerFlavour flavour)
                 .Where(mode => mode != WithoutMeaning)
                 .Select(mode => new Finding(
                     Severity.Warning,
-                    "mysql.mode-unknown",
+                    Codes.Mysql.ModeUnknown,
                     subject,
                     $"some objects were created under the SQL mode {mode}, which this server does not support: they may behave differently",
                     "restore onto a server of the captured flavour and version, or test those objects"

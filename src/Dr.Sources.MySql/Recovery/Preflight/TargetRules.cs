@@ -33,7 +33,7 @@ internal static class TargetRules
         {
             yield return new Finding(
                 Severity.Critical,
-                "mysql.read-only",
+                Codes.Mysql.ReadOnly,
                 state.Endpoint,
                 $"{variable} is on",
                 $"SET GLOBAL {variable} = OFF, unless this server is a replica"
@@ -44,7 +44,7 @@ internal static class TargetRules
         {
             yield return new Finding(
                 Severity.Critical,
-                "mysql.force-recovery",
+                Codes.Mysql.ForceRecovery,
                 state.Endpoint,
                 $"innodb_force_recovery is {state.Number("innodb_force_recovery")}: the server is in recovery mode",
                 "restore onto a healthy server"
@@ -63,7 +63,7 @@ internal static class TargetRules
         {
             yield return new Finding(
                 Severity.Critical,
-                "mysql.galera-not-ready",
+                Codes.Mysql.GaleraNotReady,
                 state.Endpoint,
                 $"wsrep_cluster_status is {galera.ClusterStatus} (wanted: Primary), wsrep_local_state_comment {galera.LocalState} (Synced), "
                     + $"wsrep_ready {(galera.Ready ? "ON" : "OFF")} (ON)",
@@ -78,7 +78,7 @@ internal static class TargetRules
 
         yield return new Finding(
             Severity.Notice,
-            "mysql.galera-one-writer",
+            Codes.Mysql.GaleraOneWriter,
             state.Endpoint,
             $"this is a node of a Galera cluster of {galera.ClusterSize}; Rancher works with it only while all writes go to one node",
             "configure the cluster's proxy to send all traffic to this node"
@@ -91,7 +91,7 @@ internal static class TargetRules
         {
             yield return new Finding(
                 Severity.Warning,
-                "mysql.target-replica",
+                Codes.Mysql.TargetReplica,
                 state.Endpoint,
                 "replicates from another server: its writes would be mixed with the restored data",
                 "restore onto the source, or end the replication first (STOP REPLICA, RESET REPLICA ALL; STOP SLAVE, RESET SLAVE ALL)"
@@ -105,7 +105,7 @@ internal static class TargetRules
         {
             yield return new Finding(
                 Severity.Critical,
-                "mysql.version-unsupported",
+                Codes.Mysql.VersionUnsupported,
                 state.Endpoint,
                 $"{state.Flavour} is too old for Dr to restore onto",
                 "use MySQL 5.7 or later, or MariaDB 10.2 or later"
@@ -124,7 +124,7 @@ internal static class TargetRules
         {
             yield return new Finding(
                 state.HasRoles ? Severity.Warning : Severity.Critical,
-                "mysql.key-required",
+                Codes.Mysql.KeyRequired,
                 state.Endpoint,
                 $"sql_require_primary_key is ON, and {state.Account} may not turn it off for its session: tables without a primary key (Rancher has one) cannot be created",
                 "GRANT SESSION_VARIABLES_ADMIN ON *.* TO that account for the duration of the restore"
@@ -138,7 +138,7 @@ internal static class TargetRules
         where setting.Refusing.Contains(value)
         select new Finding(
             Severity.Critical,
-            "mysql.key-required",
+            Codes.Mysql.KeyRequired,
             state.Endpoint,
             $"{setting.Variable} is {value}: tables without a primary key (Rancher has one) cannot be restored",
             $"SET GLOBAL {setting.Variable} = {setting.Instead}, and the same in the server's configuration"

@@ -57,7 +57,7 @@ internal static class CascadeCheck
                 findings.Add(
                     new Finding(
                         Severity.Warning,
-                        "mysql.cascade-not-undone",
+                        Codes.Mysql.CascadeNotUndone,
                         $"{table}",
                         $"{HumanText.Count(count, "deleted row")} returned, but not what their deletion removed by cascade from {TablesOf(keys)}",
                         "restore those tables to the same moment too; the binary log does not show whether they lost rows"

@@ -37,7 +37,7 @@ internal sealed class CodeRelations(IReadOnlyList<TableCopy> copies, LiveSchemas
             Findings.Add(
                 new(
                     Severity.Warning,
-                    TableRelations.DiffersCode,
+                    Codes.Mysql.DefinitionDiffers,
                     $"{copy.Plan}",
                     message,
                     "create that trigger again if the application needs it"
@@ -147,7 +147,7 @@ internal sealed class CodeRelations(IReadOnlyList<TableCopy> copies, LiveSchemas
             Findings.Add(
                 new(
                     Severity.Notice,
-                    TableRelations.DiffersCode,
+                    Codes.Mysql.DefinitionDiffers,
                     subject,
                     $"the trigger {trigger.Name} is left out, because it uses {needed}, which is not part of the copy"
                 )
@@ -164,7 +164,7 @@ internal sealed class CodeRelations(IReadOnlyList<TableCopy> copies, LiveSchemas
             Findings.Add(
                 copy.Plan.Exists
                     ? throw TableRelations.Refusal(copy.Plan, why, hint)
-                    : new(Severity.Warning, TableRelations.DiffersCode, subject, why, hint)
+                    : new(Severity.Warning, Codes.Mysql.DefinitionDiffers, subject, why, hint)
             );
         }
 

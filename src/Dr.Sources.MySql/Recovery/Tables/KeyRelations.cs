@@ -50,7 +50,7 @@ internal sealed class KeyRelations(IReadOnlyList<TableCopy> copies, LiveSchemas 
             Findings.Add(
                 new(
                     Severity.Notice,
-                    TableRelations.DiffersCode,
+                    Codes.Mysql.DefinitionDiffers,
                     $"{copy.Plan}",
                     $"the foreign key {key.Facts.Name} is left out, because its parent is not part of the copy"
                 )
@@ -111,7 +111,7 @@ internal sealed class KeyRelations(IReadOnlyList<TableCopy> copies, LiveSchemas 
                 Findings.Add(
                     new(
                         Severity.Warning,
-                        TableRelations.DiffersCode,
+                        Codes.Mysql.DefinitionDiffers,
                         $"{key.Schema}.{key.Table}",
                         $"{key}, which referred to {copy.Plan}, was dropped since the point",
                         "add it again, or restore that table too"

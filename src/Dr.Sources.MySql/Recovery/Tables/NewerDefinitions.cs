@@ -34,7 +34,7 @@ internal static class NewerDefinitions
             [
                 new Finding(
                     Severity.Warning,
-                    TableRelations.DiffersCode,
+                    Codes.Mysql.DefinitionDiffers,
                     $"{copy.Plan}",
                     $"the restored table has its older definition, without the present form of {string.Join(", ", lost)}",
                     "if the application needs these, apply its migrations to the table again"

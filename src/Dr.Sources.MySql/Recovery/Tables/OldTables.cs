@@ -51,7 +51,7 @@ internal sealed class OldTables(MySqlSession session, TableRelations relations)
 
         return missing.ConvertAll(entry => new Finding(
             Severity.Warning,
-            TableRelations.DiffersCode,
+            Codes.Mysql.DefinitionDiffers,
             entry.Subject,
             entry.Problem,
             "correct its definition; `dr-restore get` prints that of a table"
@@ -77,7 +77,7 @@ internal sealed class OldTables(MySqlSession session, TableRelations relations)
                 findings.Add(
                     new(
                         Severity.Warning,
-                        "mysql.old-table-kept",
+                        Codes.Mysql.OldTableKept,
                         $"{table}",
                         $"its replaced rows are kept in {table.Target}.{table.Old}, because {why}",
                         "drop that table when you no longer need it"

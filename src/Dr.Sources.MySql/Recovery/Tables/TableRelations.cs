@@ -17,8 +17,6 @@ internal sealed record TableRelations(
     IReadOnlyList<Finding> Findings
 )
 {
-    public const string DiffersCode = "mysql.definition-differs";
-
     /// <summary>Those whose old table has earlier versions of its rows, which no point holds.</summary>
     public IReadOnlyList<TablePlan> Versioned { get; init; } = [];
 

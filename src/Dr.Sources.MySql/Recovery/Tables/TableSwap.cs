@@ -126,7 +126,7 @@ internal sealed class TableSwap(
                 findings.Add(
                     new(
                         Severity.Warning,
-                        TableRelations.DiffersCode,
+                        Codes.Mysql.DefinitionDiffers,
                         $"{table}",
                         $"rows were inserted during the swap, so the ids from {first} to {last - 1} may be given out twice",
                         "check what refers to these ids"

@@ -37,7 +37,7 @@ internal static class DefinitionComparison
                 finding.IsDamage
                     ? new Finding(
                         Severity.Warning,
-                        "mysql.event-missing",
+                        Codes.Mysql.EventMissing,
                         finding.Subject,
                         "the event is missing: its only scheduled time has passed, or the server does not know its time zone",
                         "if it is still needed, create it manually from the point's events script; `mariadb-tzinfo-to-sql /usr/share/zoneinfo | mariadb mysql` loads time zones"
@@ -53,7 +53,7 @@ internal static class DefinitionComparison
             var subject = $"{model.Name}.{table.Name}";
             if (!restored.TryGetValue(table.Name, out var now))
             {
-                yield return new Finding(Severity.Critical, "mysql.table-missing", subject, "is missing", Again)
+                yield return new Finding(Severity.Critical, Codes.Mysql.TableMissing, subject, "is missing", Again)
                 {
                     IsDamage = true,
                 };
@@ -65,7 +65,7 @@ internal static class DefinitionComparison
             {
                 yield return new Finding(
                     Severity.Warning,
-                    "mysql.table-differs",
+                    Codes.Mysql.TableDiffers,
                     subject,
                     $"differs from the captured table: {string.Join(", ", changes)}",
                     "check whether the server's settings or version cause this, and whether it affects Rancher"
@@ -79,7 +79,7 @@ internal static class DefinitionComparison
             {
                 yield return new Finding(
                     Severity.Warning,
-                    "mysql.definition-differs",
+                    Codes.Mysql.DefinitionDiffers,
                     subject,
                     "SHOW CREATE TABLE differs from the output on the captured server",
                     "compare it with the schema script of the point: `dr-restore fetch` writes it"
@@ -117,7 +117,7 @@ internal static class DefinitionComparison
             {
                 yield return new Finding(
                     Severity.Critical,
-                    "mysql.object-missing",
+                    Codes.Mysql.ObjectMissing,
                     subject,
                     $"the {item.Kind} is missing",
                     Again
@@ -130,7 +130,7 @@ internal static class DefinitionComparison
             {
                 yield return new Finding(
                     Severity.Warning,
-                    "mysql.definition-differs",
+                    Codes.Mysql.DefinitionDiffers,
                     subject,
                     $"the {item.Kind} differs from the captured one"
                         + (now.Definer == item.Definer ? "" : $": it runs as {now.Definer}, and ran as {item.Definer}"),
@@ -143,7 +143,7 @@ internal static class DefinitionComparison
     private static Finding Broken(string schema, MySqlObjectFacts view) =>
         new(
             Severity.Notice,
-            "mysql.view-broken",
+            Codes.Mysql.ViewBroken,
             $"{schema}.{view.Name}",
             $"the view was broken when it was captured, so it cannot be created: {view.Broken}",
             "its definition is in the point's code script, as a comment"

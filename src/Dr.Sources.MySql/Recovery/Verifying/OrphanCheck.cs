@@ -39,7 +39,7 @@ internal sealed class OrphanCheck(string schema, string table, MySqlForeignKeyFa
     private Finding Alone() =>
         new(
             Severity.Warning,
-            "mysql.parent-missing",
+            Codes.Mysql.ParentMissing,
             $"{schema}.{table}",
             $"{key.Name} refers to {key.ReferencedSchema}.{key.ReferencedTable}, which is not on this server: nothing can be written to the table",
             "restore that schema too (mysql.schemas of the cluster in dr.yaml), or drop the foreign key"
@@ -48,7 +48,7 @@ internal sealed class OrphanCheck(string schema, string table, MySqlForeignKeyFa
     private Finding Orphaned(long count) =>
         new(
             Severity.Warning,
-            "mysql.orphans",
+            Codes.Mysql.Orphans,
             $"{schema}.{table}",
             $"{count} rows have no parent in {key.ReferencedTable} ({key.Name}); if the digests match, they were already orphans at capture",
             "find the cause on the old server; the foreign key prevents new orphans"

@@ -76,7 +76,7 @@ internal sealed class RancherInvariants(MySqlSession session, SchemaModel model)
             ? null
             : new Finding(
                 Severity.Warning,
-                "mysql.liquibase-locked",
+                Codes.Mysql.LiquibaseLocked,
                 $"{model.Name}.{locks}",
                 $"the lock was held at capture by {captured?.LockedBy ?? holder?["LOCKEDBY"] ?? "an unknown client"}: Rancher was changing its schema; the run clears it",
                 "start the same Rancher version that was changing the schema, and check its log"
@@ -140,7 +140,7 @@ internal sealed class RancherInvariants(MySqlSession session, SchemaModel model)
         string log,
         string message,
         string hint = "do not start Rancher on this database until you know its schema version"
-    ) => new(Severity.Critical, "mysql.rancher-schema", $"{model.Name}.{log}", message, hint);
+    ) => new(Severity.Critical, Codes.Mysql.RancherSchema, $"{model.Name}.{log}", message, hint);
 
     private async Task<Finding?> HostUrlAsync(CancellationToken cancellationToken)
     {
@@ -152,7 +152,7 @@ internal sealed class RancherInvariants(MySqlSession session, SchemaModel model)
         return string.IsNullOrWhiteSpace(url)
             ? new Finding(
                 Severity.Warning,
-                "mysql.rancher-host-url",
+                Codes.Mysql.RancherHostUrl,
                 $"{model.Name}.setting",
                 $"the host registration URL ({HostUrl}) is not set: hosts cannot register, and agents cannot find Rancher",
                 "set it in Rancher under Admin, Settings before hosts are added"

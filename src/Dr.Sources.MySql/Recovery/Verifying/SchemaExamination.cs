@@ -142,7 +142,7 @@ internal sealed class SchemaExamination(TargetServer server, SchemaModel model, 
         _findings.Add(
             new Finding(
                 Severity.Critical,
-                "mysql.table-damaged",
+                Codes.Mysql.TableDamaged,
                 $"{model.Name}.{table.Name}",
                 $"CHECK TABLE says: {string.Join("; ", rows.Select(row => row.Text("Msg_text")))}",
                 "do not use this database; check the server's disk and memory, then restore again"
@@ -158,7 +158,7 @@ internal sealed class SchemaExamination(TargetServer server, SchemaModel model, 
             .Where(table => Has(table.Name) && _contents.GetValueOrDefault(table.Name) != table.Content)
             .Select(table => new Finding(
                 Severity.Critical,
-                "mysql.rows-differ",
+                Codes.Mysql.RowsDiffer,
                 $"{model.Name}.{table.Name}",
                 $"has {_contents.GetValueOrDefault(table.Name).Rows} rows whose digest differs from that of the {table.Content.Rows} captured rows"
                     + Unkept(table.Name),

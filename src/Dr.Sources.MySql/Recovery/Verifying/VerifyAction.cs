@@ -61,7 +61,7 @@ internal sealed class VerifyAction(TargetServer server, PointScripts? scripts) :
     {
         var missing = context
             .Ended[MySqlSteps.Code]
-            .Findings.Where(finding => finding.Code == LastViews.NotMade)
+            .Findings.Where(finding => finding.Code == Codes.Mysql.ViewBroken)
             .Select(finding => finding.Subject)
             .ToHashSet(StringComparer.Ordinal);
         return facts with { Views = [.. facts.Views.Where(view => !missing.Contains($"{schema.Target}.{view.Name}"))] };
