@@ -28,7 +28,9 @@ internal static class Solution
         [Infrastructure],
         [Modules],
         Sources,
+        [Assembly.Load("Dr.EtcdObjects")],
         [Application],
+        [Assembly.Load("Dr.History"), Assembly.Load("Dr.Setup")],
         [Service, Restore],
     ];
 

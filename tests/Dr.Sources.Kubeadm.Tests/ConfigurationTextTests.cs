@@ -1,9 +1,9 @@
 using Dr.Application.Configuration;
-using Dr.Application.Setup;
 using Dr.Errors;
 using Dr.Pipelines.Age;
 using Dr.Randomness;
 using Dr.Recovery;
+using Dr.Setup.Discovery;
 using Dr.Sources.Etcd.Capture;
 using Dr.Sources.Keys.Capture;
 using Dr.Sources.Kubeadm.Capture;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using Dr.Application.Setup;
 using Dr.Recovery;
+using Dr.Setup.Inventories;
 using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Kubeadm.Planning;
 using Dr.Sources.Kubeadm.Recovery;

@@ -1,4 +1,4 @@
-using Dr.Application.Verification;
+using Dr.EtcdObjects.Comparison;
 using Dr.Findings;
 using Dr.Sources.Kubernetes.Model;
 

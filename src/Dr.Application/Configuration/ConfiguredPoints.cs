@@ -1,15 +1,16 @@
 using Dr.Application.Verification;
 using Dr.Catalogs;
 using Dr.Errors;
+using Dr.EtcdObjects.Comparison;
 using Dr.Infrastructure.CommandLine;
 using Dr.Locks;
 using Dr.Manifests;
+using Dr.Modules.Topology;
 using Dr.Opening;
 using Dr.Pipelines.Age;
 using Dr.Runs;
 using Dr.Segments;
 using Dr.Signing;
-using Dr.Sources.Kubernetes.Model;
 using Dr.Stores;
 using Dr.Verification;
 
@@ -87,7 +88,7 @@ public sealed class ConfiguredPoints : IDisposable
             new Verifier(Reader, Layout, identities, progress),
             new CompletenessCheck(
                 new PointReader(Reader, Layout, identities),
-                Path.Combine(_state, ObjectsFacts.SourceName),
+                Path.Combine(_state, RestoreParts.Objects),
                 progress
             ),
             _shared,

@@ -90,7 +90,7 @@ public sealed record DrConfiguration
             : YamlFile.Read(path, Page, root => Bind(root, path, variable, modules ?? SourceModules.BuiltIn));
 
     /// <summary>The same for the text of a file that is not written yet.</summary>
-    internal static DrConfiguration Parse(string text, string path, Func<string, string?> variable) =>
+    public static DrConfiguration Parse(string text, string path, Func<string, string?> variable) =>
         YamlFile.Parse(text, path, Page, root => Bind(root, path, variable, SourceModules.BuiltIn));
 
     /// <summary>The cluster with that name, or the only cluster if no name is given.</summary>

@@ -16,12 +16,12 @@ public sealed class RescueKit
     public const string Name = "rescue-kit.tar";
     public const string Variable = "DR_KIT";
 
-    internal const string IdentitiesEntry = "keys/recovery.age";
-    internal const string AuthorityEntry = "keys/store-ca.pem";
-    internal const string PublicSuffix = ".pub.pem";
+    public const string IdentitiesEntry = "keys/recovery.age";
+    public const string AuthorityEntry = "keys/store-ca.pem";
+    public const string PublicSuffix = ".pub.pem";
 
     /// <summary>Has the path that dr.yaml had, from which its relative paths start.</summary>
-    internal const string OriginEntry = "origin.txt";
+    public const string OriginEntry = "origin.txt";
 
     private const int MaxEntrySize = 4 << 20;
     private const string Hint =

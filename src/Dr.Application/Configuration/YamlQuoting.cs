@@ -5,7 +5,7 @@ using Dr.Recovery;
 namespace Dr.Application.Configuration;
 
 /// <summary>Writes values into generated YAML so that they are read back unchanged.</summary>
-internal static class YamlQuoting
+public static class YamlQuoting
 {
     public static string Text(string value) =>
         value.Length > 0

@@ -2,6 +2,7 @@ using Dr.Application.Proving;
 using Dr.Application.Recovery;
 using Dr.Drills;
 using Dr.Errors;
+using Dr.EtcdObjects.Comparison;
 using Dr.Manifests;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;

@@ -1,4 +1,6 @@
 using Dr.Errors;
+using Dr.EtcdObjects.Comparison;
+using Dr.EtcdObjects.Sandboxes;
 using Dr.Findings;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;

@@ -1,4 +1,6 @@
 using Dr.Errors;
+using Dr.EtcdObjects.Comparison;
+using Dr.EtcdObjects.Sandboxes;
 using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Restores;
 using Dr.Modules.Sandboxes;

@@ -12,7 +12,7 @@ using Dr.Sources.Etcd.Recovery;
 namespace Dr.Application.Proving;
 
 /// <summary>Restores into the servers of a sandbox with the same plan that an operator runs.</summary>
-internal sealed class SandboxRestore(Sandbox sandbox, ProgramEnvironment environment, IProgress<RunEvent> progress)
+public sealed class SandboxRestore(Sandbox sandbox, ProgramEnvironment environment, IProgress<RunEvent> progress)
 {
     private static readonly TimeSpan s_ready = TimeSpan.FromMinutes(5);
 

@@ -1,5 +1,6 @@
 using Dr.Application.Configuration;
 using Dr.Errors;
+using Dr.EtcdObjects.Sandboxes;
 using Dr.Infrastructure.CommandLine;
 using Dr.Manifests;
 using Dr.Modules.Restores;

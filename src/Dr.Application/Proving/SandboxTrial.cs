@@ -1,5 +1,6 @@
 using Dr.Application.Configuration;
 using Dr.Errors;
+using Dr.EtcdObjects.Comparison;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;

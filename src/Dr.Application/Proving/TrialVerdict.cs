@@ -1,5 +1,6 @@
 using Dr.Application.Configuration;
 using Dr.Errors;
+using Dr.EtcdObjects.Comparison;
 using Dr.Findings;
 using Dr.Manifests;
 using Dr.Modules.Sources;

@@ -81,7 +81,7 @@ public static class StoredTools
     }
 
     /// <param name="packed">By name: each program, compressed with gzip.</param>
-    internal static async Task PutAsync(
+    public static async Task PutAsync(
         IObjectStore store,
         StoreLayout layout,
         ToolSet set,

@@ -8,7 +8,7 @@ using Dr.Modules.Sandboxes;
 namespace Dr.Application.Tools;
 
 /// <summary>This machine's copy of a cluster's <see cref="ToolSet"/>.</summary>
-internal sealed class ToolFolder(ProofOptions options)
+public sealed class ToolFolder(ProofOptions options)
 {
     private const string Record = "tools.json";
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;

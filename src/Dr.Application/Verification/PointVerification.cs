@@ -1,3 +1,4 @@
+using Dr.EtcdObjects.Comparison;
 using Dr.Manifests;
 using Dr.Modules.Restores;
 using Dr.Opening;

@@ -18,7 +18,6 @@ public sealed class KnownPoints(
 )
 {
     public const string Code = Codes.Store.PointsVanished;
-    public const string CopyCode = Codes.Copy.PointsVanished;
 
     /// <summary>The value of <c>--accept</c>, followed by <c>:NAME</c> for a copy.</summary>
     public const string AcceptName = "store";
@@ -98,7 +97,7 @@ public sealed class KnownPoints(
     private Finding Vanished(IReadOnlyList<RecoveryPointId> ids) =>
         new(
             Severity.Critical,
-            copy is null ? Code : CopyCode,
+            copy is null ? Code : Codes.Copy.PointsVanished,
             $"{layout.Cluster}",
             $"{ids.Count} {(ids.Count == 1 ? "point" : "points")} disappeared from {reader.Description} without a prune: "
                 + string.Join(", ", ids.Take(Named))

@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Dr.Application.Browsing;
 using Dr.Application.Configuration;
 using Dr.Errors;
+using Dr.History.Browsing;
 using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Topology;
 

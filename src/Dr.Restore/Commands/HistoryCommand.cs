@@ -1,6 +1,6 @@
 using System.CommandLine;
-using Dr.Application.History;
 using Dr.Errors;
+using Dr.History.Changes;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Restore.Views;

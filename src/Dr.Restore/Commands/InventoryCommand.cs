@@ -1,10 +1,10 @@
 using System.CommandLine;
 using Dr.Application.Configuration;
-using Dr.Application.Setup;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Files;
 using Dr.Modules.Topology;
+using Dr.Setup.Inventories;
 using Spectre.Console;
 
 namespace Dr.Restore.Commands;

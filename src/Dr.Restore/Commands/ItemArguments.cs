@@ -1,8 +1,8 @@
 using System.CommandLine;
-using Dr.Application.Browsing;
 using Dr.Application.Configuration;
 using Dr.Catalogs;
 using Dr.Errors;
+using Dr.History.Browsing;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Topology;

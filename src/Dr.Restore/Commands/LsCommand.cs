@@ -1,6 +1,6 @@
 using System.CommandLine;
-using Dr.Application.Browsing;
 using Dr.Errors;
+using Dr.History.Browsing;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
 

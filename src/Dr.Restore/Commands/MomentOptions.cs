@@ -1,9 +1,9 @@
 using System.CommandLine;
 using Dr.Application.Configuration;
 using Dr.Application.Continuous;
-using Dr.Application.Proving;
 using Dr.Application.Recovery;
 using Dr.Errors;
+using Dr.History.Decoding;
 using Dr.Infrastructure.CommandLine;
 using Dr.Manifests;
 using Dr.Modules.Restores;

@@ -1,6 +1,6 @@
 using Dr.Application.Configuration;
-using Dr.Application.History;
-using Dr.Application.Proving;
+using Dr.History.Changes;
+using Dr.History.Decoding;
 using Dr.Infrastructure.CommandLine;
 
 namespace Dr.Restore.Commands;

@@ -1,10 +1,9 @@
-using Dr.Application.Browsing;
 using Dr.Application.Configuration;
 using Dr.Application.Continuous;
-using Dr.Application.History;
-using Dr.Application.Recovery;
-using Dr.Application.Undo;
 using Dr.Catalogs;
+using Dr.History.Browsing;
+using Dr.History.Changes;
+using Dr.History.Undo;
 using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;

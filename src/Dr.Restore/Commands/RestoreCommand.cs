@@ -1,10 +1,10 @@
 using System.CommandLine;
-using Dr.Application.Browsing;
 using Dr.Application.Configuration;
-using Dr.Application.History;
-using Dr.Application.Recovery;
 using Dr.Catalogs;
 using Dr.Errors;
+using Dr.History.Browsing;
+using Dr.History.Changes;
+using Dr.History.Undo;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Topology;

@@ -1,9 +1,9 @@
 using Dr.Application.Configuration;
 using Dr.Application.Continuous;
 using Dr.Application.InputFiles;
-using Dr.Application.Proving;
 using Dr.Application.Recovery;
 using Dr.Errors;
+using Dr.History.Decoding;
 using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;

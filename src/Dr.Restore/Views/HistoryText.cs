@@ -1,5 +1,5 @@
 using System.Globalization;
-using Dr.Application.History;
+using Dr.History.Changes;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Browsing;
 

@@ -1,5 +1,5 @@
 using System.Text.Unicode;
-using Dr.Application.Browsing;
+using Dr.History.Browsing;
 
 namespace Dr.Restore.Views;
 

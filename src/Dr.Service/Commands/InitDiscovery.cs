@@ -1,9 +1,9 @@
 using System.CommandLine;
 using Dr.Application.Configuration;
-using Dr.Application.Setup;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
+using Dr.Setup.Discovery;
 using Spectre.Console;
 
 namespace Dr.Service.Commands;

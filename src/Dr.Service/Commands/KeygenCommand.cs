@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Dr.Application.Setup;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
+using Dr.Setup.Keys;
 using Spectre.Console;
 
 namespace Dr.Service.Commands;

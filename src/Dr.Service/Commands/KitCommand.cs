@@ -1,12 +1,12 @@
 using System.CommandLine;
 using Dr.Application.Configuration;
-using Dr.Application.Setup;
 using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Files;
 using Dr.Pipelines.Age;
+using Dr.Setup.Keys;
 using Spectre.Console;
 
 namespace Dr.Service.Commands;

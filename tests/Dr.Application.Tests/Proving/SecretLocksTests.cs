@@ -1,5 +1,5 @@
 using System.Text;
-using Dr.Application.Proving;
+using Dr.EtcdObjects.Comparison;
 using Dr.Infrastructure.KeyMaterial;
 
 namespace Dr.Application.Tests.Proving;

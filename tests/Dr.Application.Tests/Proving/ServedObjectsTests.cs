@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Dr.Application.Proving;
+using Dr.EtcdObjects.Comparison;
 using Dr.Findings;
 using Dr.Sources.Kubernetes.Capture;
 using Dr.Sources.Kubernetes.Leaks;

@@ -1,4 +1,4 @@
-using Dr.Application.Undo;
+using Dr.History.Undo;
 using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.Application.Tests.Undo;

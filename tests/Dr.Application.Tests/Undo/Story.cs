@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Dr.Application.History;
-using Dr.Application.Undo;
+using Dr.History.Changes;
+using Dr.History.Undo;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Kubernetes.Comparison;
 

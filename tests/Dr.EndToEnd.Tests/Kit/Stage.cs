@@ -1,7 +1,7 @@
 using Dr.Application.Configuration;
-using Dr.Application.Setup;
 using Dr.Infrastructure.CommandLine;
 using Dr.Randomness;
+using Dr.Setup.Keys;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;

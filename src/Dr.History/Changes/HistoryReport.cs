@@ -1,0 +1,73 @@
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Browsing;
+
+namespace Dr.History.Changes;
+
+/// <summary>The result of <c>history</c>. Holds no value of a key, row or Secret.</summary>
+/// <param name="Until">By part: the end of what is stored.</param>
+/// <param name="Entries">Oldest first.</param>
+/// <param name="Hidden">How many changes only <c>--all</c> lists.</param>
+public sealed record HistoryReport(
+    DateTimeOffset Since,
+    IReadOnlyDictionary<string, DateTimeOffset> Until,
+    IReadOnlyList<HistoryEntry> Entries,
+    long Hidden
+);
+
+/// <summary>Changes of one kind that follow each other closely.</summary>
+/// <param name="Before">The option of <c>restore</c> that gives the state just before them, with its value.</param>
+public sealed record HistoryEntry(DateTimeOffset Time, string Before, IReadOnlyList<HistoryChange> Changes);
+
+/// <summary>One change of one item.</summary>
+/// <param name="Name">As <c>ls</c> prints it.</param>
+public sealed record HistoryChange(string Part, string Name, ChangeType Change, DateTimeOffset Time)
+{
+    /// <summary>It was found by comparing two points, so it happened at some time before <see cref="Time"/>.</summary>
+    public bool IsCompared => After is null;
+
+    /// <summary>Whether rows were inserted, updated or deleted, and not the table itself.</summary>
+    public bool IsOfRows { get; init; }
+
+    /// <inheritdoc cref="LoggedChange.Rows"/>
+    public long? Rows { get; init; }
+
+    /// <inheritdoc cref="LoggedChange.Statement"/>
+    public string? Statement { get; init; }
+
+    /// <inheritdoc cref="LoggedChange.Cascade"/>
+    public string? Cascade { get; init; }
+
+    /// <summary>A unified diff; only for changed objects, and only on request.</summary>
+    public string? Patch { get; init; }
+
+    internal HistoryInterval Interval { get; init; } = null!;
+
+    /// <summary>The offset that its transaction follows; null if it was found by comparison.</summary>
+    internal long? After { get; init; }
+
+    /// <summary>For a deletion in a table: about how many rows it removed; null if that is unknown.</summary>
+    internal long? Size { get; init; }
+
+    /// <summary>A restore has put the table in place.</summary>
+    internal bool IsRestore { get; init; }
+
+    /// <inheritdoc cref="LoggedChange.IsDuringRestore"/>
+    internal bool IsDuringRestore { get; init; }
+
+    /// <summary>It has ended the stored changes, so no time names the state just before it.</summary>
+    internal bool IsLastOfLog { get; init; }
+
+    /// <summary>The namespace of an object; otherwise null.</summary>
+    internal string? Namespace { get; init; }
+
+    /// <summary>The query names this item itself, and not only the namespace or schema that has it.</summary>
+    internal bool IsNamed { get; init; }
+
+    /// <summary>A Lease, an Event, a status, or a later step of a deletion.</summary>
+    internal bool IsRoutine { get; init; }
+
+    internal ObjectVersions? Versions { get; init; }
+}
+
+/// <summary>The values that etcd had for an object before and after a change.</summary>
+internal sealed record ObjectVersions(ObjectName Name, string Key, byte[] Before, byte[] After);

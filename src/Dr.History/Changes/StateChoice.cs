@@ -1,0 +1,234 @@
+using Dr.Application.Configuration;
+using Dr.Application.Continuous;
+using Dr.Catalogs;
+using Dr.Errors;
+using Dr.History.Browsing;
+using Dr.Infrastructure.Wording;
+using Dr.Modules.Restores;
+using Dr.Modules.Topology;
+using Dr.Segments;
+
+namespace Dr.History.Changes;
+
+/// <summary>Chooses the state for a restore that names no point and no time: the newest that has the items, or the one before their deletion.</summary>
+/// <param name="note">Takes lines for the user.</param>
+public sealed class StateChoice(
+    ConfiguredPoints points,
+    MomentChoice moments,
+    ContinuousOptions continuous,
+    TimeProvider clock,
+    Action<string> note
+)
+{
+    private const string Unstored = "the changes between that time and the deletion are not stored";
+    private const string Outdated = "the stored changes do not reach the present, so there may be a later deletion";
+
+    // A replica of an idle primary is confirmed by a heartbeat, or else after slave_net_timeout, whose default is a minute.
+    private static readonly TimeSpan s_replicaTimeout = TimeSpan.FromSeconds(65);
+
+    private readonly Dictionary<string, bool> _isCurrent = [];
+
+    /// <summary>Waits until the store has every change up to now, because a deletion is usually only seconds old.</summary>
+    /// <param name="source">A source whose changes may be followed.</param>
+    public async Task CatchUpAsync(string source, CancellationToken cancellationToken)
+    {
+        var (now, started, timeout) = (
+            clock.GetUtcNow(),
+            clock.GetTimestamp(),
+            (3 * continuous.Every) + TimeSpan.FromSeconds(15)
+        );
+        var chain = (await points.Segments.OutlineAsync(source, cancellationToken)).LastOrDefault();
+        var last = chain is null
+            ? null
+            : await points.Segments.FirstIntactAsync(chain, chain.Numbers.Reverse(), cancellationToken);
+        if (last is not { Gap: null } || now - last.WrittenAt > timeout)
+        {
+            return;
+        }
+
+        note($"waiting until the newest changes of {source} are stored");
+        // The clock of the service's machine may differ. Its second confirmation from now began after now in any case.
+        var (confirmed, present) = (0, now);
+        timeout += last.Replica is null ? TimeSpan.Zero : s_replicaTimeout;
+        while (last.Gap is null && clock.GetElapsedTime(started) < timeout && !_isCurrent.ContainsKey(source))
+        {
+            if (await points.Segments.FirstIntactAsync(chain!, [last.Number + 1], cancellationToken) is not { } next)
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(250), clock, cancellationToken);
+                continue;
+            }
+
+            confirmed += next.ReadUntil > last.ReadUntil ? 1 : 0;
+            last = next;
+            present = confirmed == 2 && last.ReadUntil < present ? last.ReadUntil : present;
+            if (confirmed > 0 && last.Until >= present)
+            {
+                _isCurrent[source] = true;
+            }
+            else if (last.Replica?.Problem is { } problem)
+            {
+                note($"{source} may lack the newest changes, because {problem}");
+                return;
+            }
+        }
+    }
+
+    /// <summary>Whether <see cref="CatchUpAsync"/> has seen the changes of a source reach the present.</summary>
+    public bool IsCurrent(string source) => _isCurrent.ContainsKey(source);
+
+    /// <summary>How far back deletions are searched.</summary>
+    public DateTimeOffset Since => clock.GetUtcNow() - continuous.Keep;
+
+    /// <param name="known">The items whose deletion was searched already; null for each that has none.</param>
+    /// <param name="needed">The parts that the restore reads.</param>
+    /// <exception cref="DrException">An item is unknown, or its deletion cannot be determined.</exception>
+    public async Task<RestoreSource.FromPoint> ChooseAsync(
+        StoredHistory history,
+        IReadOnlyList<ItemPath> items,
+        IReadOnlyDictionary<ItemPath, HistoryChange?> known,
+        bool beforeDeletion,
+        IReadOnlyList<string> needed,
+        CancellationToken cancellationToken
+    )
+    {
+        var since = Since;
+        var (search, deletions) = (new DeletionSearch(history, since), new List<HistoryChange>());
+        foreach (var item in items)
+        {
+            var isCurrent = _isCurrent.ContainsKey(history.SourceOf(item.Part));
+            var found = known.TryGetValue(item, out var searched)
+                ? searched
+                : await search.FindAsync(item, beforeDeletion, isCurrent, cancellationToken);
+            if (found is not null)
+            {
+                deletions.Add(found);
+            }
+            else if (beforeDeletion && isCurrent && item.Part == RestoreParts.Objects)
+            {
+                throw NothingDeleted(item, since);
+            }
+        }
+
+        deletions.AddRange(TableDeletions.Choose(search.OfTables) is { } ofTables ? [ofTables] : []);
+        if (
+            beforeDeletion
+            && deletions.Count == 0
+            && items.FirstOrDefault(item => _isCurrent.ContainsKey(history.SourceOf(item.Part))) is { } untouched
+        )
+        {
+            throw NothingDeleted(untouched, since);
+        }
+
+        if (deletions.MinBy(change => change.Time) is not { } deletion)
+        {
+            var newest = await NewestAsync(PointSelector.Latest, needed, cancellationToken);
+            return beforeDeletion ? WithShortfall(newest, needed, Unstored) : newest;
+        }
+
+        foreach (var each in known.Values.OfType<HistoryChange>().Prepend(deletion).DistinctBy(each => each.Name))
+        {
+            note(
+                $"{each.Part}:{each.Name} was deleted{(each.IsOfRows ? " from" : "")} {(each.IsCompared ? "before" : "at")} {RestoreMoment.Text(each.Time)}; using the last state before that"
+            );
+        }
+
+        search.Notes.ForEach(note);
+        if (deletion.IsCompared)
+        {
+            return WithShortfall(
+                await NewestAsync($"{deletion.Interval.Start.Point.Id}", needed, cancellationToken),
+                needed,
+                beforeDeletion ? Unstored : null
+            );
+        }
+
+        var before = await BeforeAsync(deletion, needed, cancellationToken);
+        if (!beforeDeletion || items.All(item => _isCurrent.ContainsKey(history.SourceOf(item.Part))))
+        {
+            return before;
+        }
+
+        note(Outdated);
+        return before with
+        {
+            Moments = before.Moments.ToDictionary(
+                part => part.Key,
+                part => part.Value with { Shortfall = part.Value.Shortfall ?? Outdated }
+            ),
+        };
+    }
+
+    private static DrException NothingDeleted(ItemPath item, DateTimeOffset since) =>
+        new(
+            ErrorCode.Usage,
+            $"nothing of {item} was deleted since {HumanText.Time(since)}",
+            $"`dr-restore history {item}` shows its changes; to undo one, use --at and --overwrite"
+        );
+
+    private async Task<RestoreSource.FromPoint> BeforeAsync(
+        HistoryChange deletion,
+        IReadOnlyList<string> needed,
+        CancellationToken cancellationToken
+    )
+    {
+        var start = deletion.Interval.Start.Point;
+        var moment = new RestoreMoment(deletion.Time.AddMicroseconds(-1), deletion.After)
+        {
+            Source = deletion.Interval.Part,
+        };
+        try
+        {
+            // A point that was still being taken at the deletion may lack the files.
+            return await moments.ChooseAsync(PointSelector.Latest, moment, needed, cancellationToken);
+        }
+        catch (DrException exception) when (exception.Code == ErrorCode.NoSuchPoint && start.CompletedAt > moment.Time)
+        {
+            return await moments.ChooseAsync(
+                $"{start.Id}",
+                moment with
+                {
+                    Time = start.CompletedAt,
+                },
+                needed,
+                cancellationToken
+            );
+        }
+    }
+
+    private static RestoreSource.FromPoint WithShortfall(
+        RestoreSource.FromPoint source,
+        IReadOnlyList<string> needed,
+        string? shortfall
+    ) =>
+        source with
+        {
+            Moments = needed.ToDictionary(
+                part => part,
+                part => new SourceMoment(
+                    source.Moments.GetValueOrDefault(part)?.Reached
+                        ?? SourceMoment.ForPoint(part, source.Point).Reached,
+                    shortfall
+                        ?? (
+                            source.Replays.ContainsKey(part)
+                                ? null
+                                : SourceMoment.ForPoint(part, source.Point).Shortfall
+                        )
+                )
+            ),
+        };
+
+    private async Task<RestoreSource.FromPoint> NewestAsync(
+        string point,
+        IReadOnlyList<string> needed,
+        CancellationToken cancellationToken
+    )
+    {
+        if ((await points.Segments.OutlineAsync(null, cancellationToken)).Count == 0)
+        {
+            var chosen = await points.OpenForRestoreAsync(point, needed, cancellationToken);
+            return new(chosen.Point, points.Opening()) { Choice = chosen.Note };
+        }
+
+        return await moments.ChooseAsync(point, new RestoreMoment(), needed, cancellationToken);
+    }
+}

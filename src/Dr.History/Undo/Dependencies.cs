@@ -1,0 +1,153 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Sources.Kubernetes.Model;
+using Dr.Sources.Kubernetes.Order;
+using Dr.Sources.Kubernetes.Planning;
+using Dr.Sources.Kubernetes.Secrets;
+
+namespace Dr.History.Undo;
+
+/// <summary>Adds to a choice the objects that its objects refer to, and those outside their namespaces that refer to them.</summary>
+/// <param name="isCurrent">Whether the timeline reaches the present. If not, any object may have been deleted since.</param>
+/// <param name="isCopy">A copy gets no cluster-scoped objects of the original.</param>
+internal sealed class Dependencies(
+    Timeline timeline,
+    ObjectChoice choice,
+    StateDecoder decoder,
+    bool isCurrent,
+    bool isCopy
+)
+{
+    private readonly ILookup<string, Removal> _removals = timeline.Removals.ToLookup(removal => removal.Last.Key);
+
+    /// <summary>Afterwards, all objects of the choice that can be decoded are.</summary>
+    public async Task AddAsync(CancellationToken cancellationToken)
+    {
+        if (!isCopy && choice.Objects.Count > 0)
+        {
+            await AddReferrersAsync(cancellationToken);
+        }
+
+        for (var done = 0; done < choice.Objects.Count; )
+        {
+            var wave = choice.Objects.Values.Skip(done).ToList();
+            done += wave.Count;
+            await decoder.DecodeAsync(timeline, wave.ConvertAll(chosen => chosen.State), cancellationToken);
+            foreach (var chosen in wave.Where(chosen => chosen.Role != ObjectRole.Context))
+            {
+                foreach (
+                    var need in decoder.Find(chosen.State) is { } content ? NeedsOf(chosen.State.Name, content) : []
+                )
+                {
+                    Add(need, chosen);
+                }
+            }
+        }
+    }
+
+    private static IEnumerable<ObjectNeed> NeedsOf(ObjectName name, JsonObject content) =>
+        [
+            .. RestoreNode.Of(name, content, []).Needs,
+            .. OwnerReference.Of(content).Select(owner => new ObjectNeed(owner.Group, owner.Kind, null, owner.Name)),
+            .. SecretReferences
+                .In(name, content)
+                .Select(secret => new ObjectNeed("", "Secret", secret.Namespace, secret.Name)),
+            .. content.Label("kubernetes.io/service-name") is { } service
+                ? [new ObjectNeed("", "Service", name.Namespace, service)]
+                : Array.Empty<ObjectNeed>(),
+        ];
+
+    private void Add(ObjectNeed need, Chosen chosen)
+    {
+        if (timeline.KeyOf(need) is not { } key || key == chosen.State.Key)
+        {
+            return;
+        }
+
+        // A Service shows whether its endpoints are generated.
+        var isContext =
+            need
+                is { Group: "", Kind: "Namespace" or "PersistentVolume" or "Secret" }
+                    or { Kind: "CustomResourceDefinition" }
+            || (need.Kind == "Service" && chosen.State.Name.Type.Kind is "Endpoints" or "EndpointSlice");
+        if (
+            isContext
+            && (timeline.Unmarked(key, chosen.Order) ?? timeline.Unmarked(key, chosen.State.Order + 1)) is { } state
+        )
+        {
+            choice.Add(state, ObjectRole.Context, chosen.Order);
+        }
+        else if (
+            !isContext
+            && !isCopy
+            && (need.Namespace is null || (need.Kind == "Role" && chosen.Role != ObjectRole.Selected))
+            && Candidate(key, chosen.Order) is var (candidate, hasGone)
+        )
+        {
+            var role = hasGone && chosen.Role != ObjectRole.Needed ? ObjectRole.Related : ObjectRole.Needed;
+            choice.Add(candidate, role, chosen.Order).NeededBy.Add(chosen.State.Key);
+        }
+    }
+
+    // Bindings name service accounts, and webhooks and aggregated APIs name Services.
+    private async Task AddReferrersAsync(CancellationToken cancellationToken)
+    {
+        var order = choice.Objects.Values.Min(chosen => chosen.Order);
+        var spaces = choice.Objects.Values.Select(chosen => chosen.State.Space).OfType<string>().ToHashSet();
+        var words = spaces.Select(Encoding.UTF8.GetBytes).ToList();
+        var candidates = (
+            from key in timeline.Keys.Except(choice.Objects.Keys)
+            where
+                timeline.Of(key)[0].Name.Type
+                    is {
+                        IsKubernetes: true,
+                        Kind: "ClusterRoleBinding"
+                            or "RoleBinding"
+                            or "APIService"
+                            or "MutatingWebhookConfiguration"
+                            or "ValidatingWebhookConfiguration"
+                    }
+            where timeline.Of(key)[0].Space is not { } space || !spaces.Contains(space)
+            let candidate = Candidate(key, order)
+            where candidate is var (state, _) && decoder.MayContain(state, words)
+            select candidate.Value
+        ).ToList();
+        await decoder.DecodeAsync(timeline, candidates.ConvertAll(candidate => candidate.State), cancellationToken);
+        foreach (var (state, hasGone) in candidates)
+        {
+            var needs = decoder.Find(state) is { } content
+                ? RestoreNode.Of(state.Name, content, []).Needs.Where(need => need.Namespace is not null).ToList()
+                : [];
+            var chosen = needs
+                .Select(timeline.KeyOf)
+                .OfType<string>()
+                .Where(other => choice.Objects.ContainsKey(other) && timeline.Of(other)[0].Space != state.Space)
+                .ToList();
+            // The account or Service of one that the same command has deleted may have survived.
+            if (
+                chosen.Count > 0
+                || (
+                    choice.Leftovers.Exists(leftover => leftover.Last == state)
+                    && needs.Exists(need => spaces.Contains(need.Namespace!))
+                )
+            )
+            {
+                choice.Add(state, hasGone ? ObjectRole.Related : ObjectRole.Needed, order).NeededBy.AddRange(chosen);
+            }
+        }
+    }
+
+    /// <returns>Null if it is known to exist, or was deleted on another occasion.</returns>
+    private (ObjectState State, bool HasGone)? Candidate(string key, int order) =>
+        _removals[key].FirstOrDefault(removal => choice.Leftovers.Contains(removal) || IsNear(removal, order))
+            is { } gone
+            ? (gone.Last, true)
+        : !isCurrent && timeline.IsAliveAtEnd(key) && timeline.Before(key, order) is { } state ? (state, false)
+        : null;
+
+    private bool IsNear(Removal removal, int order) =>
+        removal is { Order: > 0, IsOfDeployment: false }
+        && !(removal.Return?.Order < order)
+        && choice.Undone.Exists(undone => (undone.Time - removal.Time).Duration() <= MistakeSearch.Pause);
+}

@@ -1,0 +1,192 @@
+using Dr.Sources.Kubernetes.Comparison;
+using Dr.Sources.Kubernetes.Model;
+
+namespace Dr.History.Undo;
+
+/// <summary>The removals that belong to one deletion.</summary>
+/// <param name="Members">Those that an undo takes back.</param>
+/// <param name="Leftovers">Cluster-scoped objects of the same command. They return only if the members need them.</param>
+internal sealed record Mistake(IReadOnlyList<Removal> Members, IReadOnlyList<Removal> Leftovers)
+{
+    /// <summary>The removal with which it began.</summary>
+    public Removal First { get; } = Members.Select(member => member.Root).MinBy(root => root.Order)!;
+
+    /// <summary>Another deletion that the user may mean just as well.</summary>
+    public Removal? Rival { get; init; }
+
+    /// <summary>Only controllers usually delete its objects, so an earlier deletion may be the one that is meant.</summary>
+    public bool IsWeak { get; init; }
+}
+
+/// <summary>Finds the last mistake that has removed objects of one requested item. Pure.</summary>
+/// <param name="item">The number of the item.</param>
+/// <param name="isWhole">Whether the rest of the command returns too, although the item does not cover it.</param>
+internal sealed class MistakeSearch(Timeline timeline, int item, ObjectSelection selection, bool isWhole)
+{
+    /// <summary>Deletions that are this close to a mistake may be part of it in the user's mind.</summary>
+    public static readonly TimeSpan Recent = TimeSpan.FromMinutes(5);
+
+    /// <summary>The longest pause between the deletions of one mistake.</summary>
+    public static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
+
+    // kubectl sends at least five requests a second. Whatever happens between two such deletions, they are of one command.
+    private static readonly TimeSpan s_sameCommand = TimeSpan.FromSeconds(1);
+
+    // Controllers create and delete objects for single tasks.
+    private static readonly TimeSpan s_shortLife = TimeSpan.FromHours(1);
+
+    private readonly List<Removal> _covered =
+    [
+        .. timeline.Removals.Where(removal => removal.Order > 0 && removal.Facts.Items.Contains(item)),
+    ];
+
+    /// <returns>Null if the timeline has no deletion that can be a mistake.</returns>
+    public Mistake? Find()
+    {
+        var ofUser = _covered.Where(removal => KeeperOf(removal) == Keeper.User).MaxBy(removal => removal.Root.Order);
+        var mistake = ofUser is null ? null : Around(ofUser.Root, isWeak: false);
+        var later = _covered
+            .Where(removal => KeeperOf(removal) == Keeper.Controller && removal.Root.Order > (ofUser?.Root.Order ?? -1))
+            .Except(mistake?.Members ?? [])
+            .ToList();
+        if (later.Count > 0 && (mistake is null || IsUndone(mistake.Members)))
+        {
+            return Around(later.MaxBy(removal => removal.Root.Order)!.Root, isWeak: true) with
+            {
+                IsWeak = mistake is null,
+            };
+        }
+
+        return mistake is null
+            ? null
+            : mistake with
+            {
+                Rival =
+                    EarlierWhole(mistake)
+                    ?? later
+                        .FindLast(removal =>
+                            removal.Time - ofUser!.Time > Recent
+                            && (removal.Born.Order < ofUser.Order || removal.Time - removal.Born.Time > s_shortLife)
+                        )
+                        ?.Root,
+            };
+    }
+
+    /// <summary>Whether a restore has brought them back. Objects that were merely deployed again may lack their data.</summary>
+    private static bool IsUndone(IEnumerable<Removal> removals) =>
+        removals.Any(removal => removal.Return?.Facts!.IsRestored == true)
+        && removals.All(removal =>
+            removal.Return is not null || removal.Facts.Keeper != Keeper.User || removal.Born.Order > removal.Root.Order
+        );
+
+    // A namespace was deleted and created again, and contents of the new one were deleted.
+    private Removal? EarlierWhole(Mistake mistake) =>
+        _covered.FindLast(removal => selection.Names(removal.Last.Name)) is { } whole
+        && !mistake.Members.Contains(whole)
+        && !IsUndone(whole.Tree)
+            ? whole.Root
+            : null;
+
+    private Keeper KeeperOf(Removal removal) =>
+        selection.Names(removal.Last.Name) ? Keeper.User
+        : removal.Keeper == Keeper.Routine ? Keeper.Routine
+        : removal.Root.Keeper;
+
+    private Mistake Around(Removal anchor, bool isWeak)
+    {
+        var inScope = _covered.ToLookup(removal => removal.Root);
+        var spaces = inScope[anchor].Select(removal => removal.Last.Space).ToHashSet();
+        var roots = timeline.Removals.Where(removal => removal is { Cause: null, Order: > 0 }).ToList();
+        var chain = new Chain(timeline, anchor, isWeak, inScope, spaces);
+        List<Removal> run =
+        [
+            anchor,
+            .. chain.Follow(roots.Take(roots.IndexOf(anchor)).Reverse()),
+            .. chain.Follow(roots.Skip(roots.IndexOf(anchor) + 1)),
+        ];
+        spaces.UnionWith(run.SelectMany(root => inScope[root]).Select(removal => removal.Last.Space));
+        // A user who names one object of a deleted namespace has not asked for the namespace.
+        var members = run.SelectMany(root =>
+                isWhole && root.Last.Name.Type != CoreTypes.Namespaces && spaces.Contains(root.Last.Space)
+                    ? root.Tree
+                    : inScope[root].SelectMany(removal => removal.Tree)
+            )
+            .Distinct()
+            .OrderBy(member => member.Order)
+            .ToList();
+        return new(
+            members,
+            isWhole
+                ? [.. run.Except(members).Where(root => root.Last.Space is null && root.Keeper != Keeper.Routine)]
+                : []
+        );
+    }
+
+    /// <summary>Decides which removals without a cause continue the one that was found.</summary>
+    /// <param name="inScope">By root: the removals that the item covers.</param>
+    private sealed class Chain(
+        Timeline timeline,
+        Removal anchor,
+        bool isWeak,
+        ILookup<Removal, Removal> inScope,
+        IReadOnlySet<string?> spaces
+    )
+    {
+        /// <param name="roots">Away from the anchor.</param>
+        public IEnumerable<Removal> Follow(IEnumerable<Removal> roots)
+        {
+            var edge = anchor;
+            foreach (var root in roots.TakeWhile(root => (root.Time - edge.Time).Duration() <= Recent))
+            {
+                if (Continues(root, edge))
+                {
+                    edge = root.Keeper == Keeper.Routine ? edge : root;
+                    yield return root;
+                }
+            }
+        }
+
+        private bool Continues(Removal root, Removal edge)
+        {
+            if (root.IsCompared || edge.IsCompared)
+            {
+                return root.Order == edge.Order && inScope.Contains(root);
+            }
+
+            if (root.IsOfDeployment && !anchor.IsOfDeployment)
+            {
+                return false;
+            }
+
+            var (first, second) = root.Order < edge.Order ? (root, edge) : (edge, root);
+            var (isQuick, isLate) = (
+                second.Time - first.Time <= s_sameCommand,
+                first.Start.IsLate || second.Start.IsLate
+            );
+            if (!inScope.Contains(root))
+            {
+                // What `helm uninstall` deletes follows from its mark. An object of a release in another namespace has gone with that.
+                var isOfOther =
+                    root.IsUninstall
+                    || edge.IsUninstall
+                    || (
+                        root is { Last.Space: null, Facts.Release: { } release }
+                        && !spaces.Contains(null)
+                        && !spaces.Contains(release.Split('/')[0])
+                    );
+                return isQuick
+                    && !isLate
+                    && !isOfOther
+                    && (root.Last.Space is null || spaces.Contains(root.Last.Space));
+            }
+
+            // A command may wait for one deletion to complete before it sends the next.
+            return (isQuick && !isLate)
+                || (
+                    (isQuick || root.Keeper == Keeper.User || (isWeak && root.Keeper == Keeper.Controller))
+                    && second.Time - (first.End ?? first.Start).Time <= Pause
+                    && !timeline.HasUserChange(spaces, first.Order, second.Order)
+                );
+        }
+    }
+}

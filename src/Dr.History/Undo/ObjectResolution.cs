@@ -1,0 +1,277 @@
+using Dr.Errors;
+using Dr.History.Browsing;
+using Dr.History.Changes;
+using Dr.History.Decoding;
+using Dr.Infrastructure.Wording;
+using Dr.Modules.Restores;
+using Dr.Modules.Topology;
+using Dr.Sources.Kubernetes.Comparison;
+using Dr.Sources.Kubernetes.Model;
+using Dr.Sources.Kubernetes.Planning;
+
+namespace Dr.History.Undo;
+
+/// <summary>Resolves the objects of a request of <c>restore</c> against etcd's snapshots and changes, once and before planning.</summary>
+public sealed class ObjectResolution : IDisposable
+{
+    private readonly StoredHistory _history;
+    private readonly PointSandbox _sandbox;
+    private readonly TargetedRequest _request;
+    private readonly Action<string> _note;
+    private readonly List<ItemPath> _items;
+    private readonly List<ObjectSelection> _selections;
+    private readonly ObjectNames _names;
+    private readonly TimelineReader _reader;
+    private readonly StateDecoder _decoder;
+    private Timeline? _timeline;
+    private Mistake?[] _mistakes;
+    private bool _isCurrent;
+
+    private ObjectResolution(StoredHistory history, PointSandbox sandbox, TargetedRequest request, Action<string> note)
+    {
+        (_history, _sandbox, _request, _note) = (history, sandbox, request, note);
+        _items = [.. request.Items.Where(item => item.Part == RestoreParts.Objects).Distinct()];
+        _selections = _items.ConvertAll(item => new ObjectSelection([], [item.Name]));
+        _mistakes = new Mistake?[_items.Count];
+        _names = new(history.Types);
+        _reader = new(_selections, history.Types, history.Scratch);
+        _decoder = new(_reader, sandbox, _selections);
+    }
+
+    private bool HasPrograms => _sandbox.FindMissingProgram(RestoreParts.Objects) is null;
+
+    private bool IsCopy => _request.As is not null;
+
+    /// <summary>The sandbox starts in the background, while the store is read.</summary>
+    /// <param name="note">Takes lines for the user.</param>
+    /// <returns>Null if no objects are requested, or if no point has etcd.</returns>
+    public static ObjectResolution? Begin(
+        StoredHistory history,
+        PointSandbox sandbox,
+        TargetedRequest request,
+        Action<string> note
+    )
+    {
+        if (request.Target is null || history.PointsWith(RestoreParts.Etcd) is not [_, ..] points)
+        {
+            return null;
+        }
+
+        var resolution = new ObjectResolution(history, sandbox, request, note);
+        if (resolution.HasPrograms && !points.Any(EncryptionFile.IsIn))
+        {
+            sandbox.Servers.Prepare();
+        }
+
+        return resolution;
+    }
+
+    /// <summary>Searches the history for the mistake of each item, back to a time.</summary>
+    /// <param name="beforeDeletion">If false, an item that exists has none.</param>
+    /// <param name="isCurrent">Whether the stored changes reach the present. If not, the deletion may be later than they are.</param>
+    /// <returns>By item: the change with which its mistake began, or null.</returns>
+    /// <exception cref="DrException">An item is unknown, or several deletions can be meant (<see cref="ErrorCode.Usage"/>).</exception>
+    public async Task<Dictionary<ItemPath, HistoryChange?>> FindDeletionsAsync(
+        bool beforeDeletion,
+        bool isCurrent,
+        DateTimeOffset since,
+        CancellationToken cancellationToken
+    )
+    {
+        _isCurrent = isCurrent;
+        var outcomes = new List<ItemOutcome>();
+        try
+        {
+            await foreach (var interval in _history.IntervalsAsync(RestoreParts.Etcd, since, cancellationToken))
+            {
+                await PrependAsync(interval, cancellationToken);
+                outcomes = Evaluate();
+                if (outcomes.TrueForAll(outcome => outcome.IsFinal(_reader.Intervals)))
+                {
+                    break;
+                }
+            }
+        }
+        catch (IntegrityException exception)
+            when (outcomes.Count > 0 && outcomes.TrueForAll(outcome => outcome.IsUsable))
+        {
+            _note($"earlier deletions are not known: {exception.Message}");
+        }
+
+        await WidenAsync(outcomes.SelectMany(outcome => outcome.Mistake?.Members ?? []), cancellationToken);
+        outcomes = Evaluate();
+        _mistakes = [.. outcomes.Select(outcome => outcome.Mistake)];
+        var found = new Dictionary<ItemPath, HistoryChange?>();
+        foreach (var (item, outcome) in _items.Zip(outcomes))
+        {
+            found[item] = outcome switch
+            {
+                { Mistake: { } mistake } => StartOf(item, mistake),
+                { Exists: true } => null,
+                _ => throw await _history.UnknownAsync(item, since, cancellationToken),
+            };
+        }
+
+        return found;
+
+        List<ItemOutcome> Evaluate() =>
+            [
+                .. _selections.Select(
+                    (selection, item) =>
+                        ItemOutcome.Of(
+                            _timeline!,
+                            item,
+                            selection,
+                            beforeDeletion,
+                            isCurrent ? null : _reader.Intervals[^1]
+                        )
+                ),
+            ];
+    }
+
+    /// <param name="source">The state that the user has named, or that was chosen for the deletions that were found.</param>
+    /// <returns>Null if etcd's data cannot be used here, so that the export has to do.</returns>
+    public async Task<ResolvedObjects?> ResolveAsync(
+        RestoreSource.FromPoint source,
+        CancellationToken cancellationToken
+    )
+    {
+        if (!HasPrograms || !source.Holds.Contains(RestoreParts.Etcd) || !source.Holds.Contains(RestoreParts.Objects))
+        {
+            return null;
+        }
+
+        var (isNamed, end) = (_timeline is null, source.Replays.GetValueOrDefault(RestoreParts.Etcd)?.End);
+        if (isNamed)
+        {
+            await ReadFromAsync(source, cancellationToken);
+            var order = _timeline!.OrderAfter(end);
+            await WidenAsync(
+                _timeline.Removals.Where(removal => removal.Order >= order && removal.Facts.Items.Count > 0),
+                cancellationToken
+            );
+        }
+
+        if (!_reader.IsDecodable || await StartAsync(cancellationToken) is not { } decoder)
+        {
+            return null;
+        }
+
+        var (timeline, choice) = (_timeline!, new ObjectChoice(_timeline!, IsCopy));
+        foreach (var (item, mistake) in _mistakes.Index().OrderBy(pair => pair.Item is null))
+        {
+            if (mistake is not null)
+            {
+                choice.AddMistake(item, mistake, withSurvivors: !_isCurrent || _request.Overwrite || IsCopy);
+            }
+            else
+            {
+                choice.AddState(
+                    item,
+                    isNamed ? timeline.OrderAfter(end) : Timeline.End,
+                    isNamed ? source.At ?? source.Point.StartedAt : null
+                );
+            }
+        }
+
+        await new Dependencies(timeline, choice, _decoder, _isCurrent, IsCopy).AddAsync(cancellationToken);
+        return new ResolvedList(choice, _decoder, _names, IsCopy).Create() with
+        {
+            Findings = [.. ObjectSandbox.Older(decoder.Client, ObjectsFacts.Of(source.Point.Manifest))],
+        };
+    }
+
+    public void Dispose() => _reader.Dispose();
+
+    private HistoryChange StartOf(ItemPath item, Mistake mistake)
+    {
+        var first = mistake.First;
+        if (first is { IsCompared: false, Facts.Lock: not null } && first.Last.Name.Type == CoreTypes.Namespaces)
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                $"cannot determine when the deletion of {item} began: the cluster encrypts Namespace objects, and this machine cannot decrypt them",
+                $"find the moment with `dr-restore history {item}`, and give it with --at"
+            );
+        }
+
+        if (mistake.Rival is { } rival)
+        {
+            var (one, other) = rival.Order < first.Order ? (rival, first) : (first, rival);
+            throw new DrException(
+                ErrorCode.Usage,
+                $"{item} has two deletions: that of {_names.Of(one.Last.Name)} at {HumanText.Time(one.Time)}, and that of {_names.Of(other.Last.Name)} at {HumanText.Time(other.Time)}",
+                $"instead of --before-deletion, use `{one.Option}` for the first, or `{other.Option}` for the second"
+            );
+        }
+
+        return first.ToChange(_names.Of(first.Last.Name));
+    }
+
+    // Reading all namespaces takes longer, so it is done only for removals that may have reached them.
+    private async Task WidenAsync(IEnumerable<Removal> removals, CancellationToken cancellationToken)
+    {
+        foreach (var interval in !IsCopy && removals.Any(removal => removal.Root.MaySpread) ? _reader.Widen() : [])
+        {
+            await PrependAsync(interval, cancellationToken);
+        }
+    }
+
+    // What was deleted after the named state is needed only to account for it.
+    private async Task ReadFromAsync(RestoreSource.FromPoint source, CancellationToken cancellationToken)
+    {
+        try
+        {
+            foreach (
+                var interval in IsCopy
+                    ? []
+                    : await _history.IntervalsFromAsync(RestoreParts.Etcd, source.Point, cancellationToken)
+            )
+            {
+                await PrependAsync(interval, cancellationToken);
+            }
+        }
+        catch (DrException exception)
+            when (exception.Code is ErrorCode.Damaged or ErrorCode.NoSuchPoint || exception is KeyException)
+        {
+            _note($"later deletions are not known: {exception.Message}");
+            _reader.Clear();
+        }
+
+        if (_reader.Intervals.Count == 0)
+        {
+            var replay = source.Replays.GetValueOrDefault(RestoreParts.Etcd);
+            await PrependAsync(new(RestoreParts.Etcd, source, replay, null), cancellationToken);
+        }
+    }
+
+    private async Task PrependAsync(HistoryInterval interval, CancellationToken cancellationToken)
+    {
+        await _reader.PrependAsync(interval, cancellationToken);
+        _timeline = _reader.ToTimeline();
+        if (
+            HasPrograms
+            && _reader.IsDecodable
+            && _reader.States.Any(state => state.Facts?.Lock is not null)
+            && await StartAsync(cancellationToken) is not null
+            && await _decoder.UnlockRemovalsAsync(_timeline, cancellationToken)
+        )
+        {
+            _timeline = _reader.ToTimeline();
+        }
+    }
+
+    /// <returns>Null if the sandbox does not start. The restore reports that when it tries to read the Secrets.</returns>
+    private async Task<ObjectDecoder?> StartAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _decoder.StartAsync(cancellationToken);
+        }
+        catch (DrException exception) when (exception.Code != ErrorCode.Damaged)
+        {
+            _note($"cannot read etcd's data: {exception.Message}");
+            return null;
+        }
+    }
+}

@@ -1,0 +1,227 @@
+using Dr.EtcdObjects.Comparison;
+using Dr.History.Changes;
+using Dr.History.Decoding;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Restores;
+using Dr.Sources.Etcd.Browsing;
+using Dr.Sources.Kubernetes.Comparison;
+
+namespace Dr.History.Undo;
+
+/// <summary>
+/// Reads the states of objects from etcd's snapshots and changes, back in time. It keeps the namespaces of the requested items,
+/// cluster-scoped objects, and the roles that may grant rights to their accounts. The values go to a temporary file.
+/// </summary>
+internal sealed class TimelineReader(
+    IReadOnlyList<ObjectSelection> items,
+    IReadOnlyList<ResourceType> types,
+    string scratch
+) : IDisposable
+{
+    private readonly ObjectKeys _keys = new(types);
+    private readonly ValueSpool _values = new(scratch);
+    private HashSet<string>? _spaces = items.All(item => item.Namespaces is not null)
+        ? [.. items.SelectMany(item => item.Namespaces!)]
+        : null;
+    private readonly List<ObjectState> _changes = [];
+    private List<ObjectState> _start = [];
+
+    // Several clusters may share one etcd, each with its own --etcd-prefix.
+    private string _prefix = StoredObjects.Prefix;
+    private string? _found;
+
+    /// <summary>Those that were read, oldest first.</summary>
+    public List<HistoryInterval> Intervals { get; } = [];
+
+    /// <summary>Whether the objects are those of the points' cluster, and below the prefix at which a sandbox reads them.</summary>
+    public bool IsDecodable => _found == StoredObjects.Prefix;
+
+    public IEnumerable<ObjectState> States => _start.Concat(_changes);
+
+    public Timeline ToTimeline() => new(_start, _changes);
+
+    public byte[] ValueOf(ObjectState state) => _values.Read(state.Value.Place);
+
+    /// <param name="interval">Ends where the oldest one that was read begins.</param>
+    public async Task PrependAsync(HistoryInterval interval, CancellationToken cancellationToken)
+    {
+        var start = await ReadPointAsync(interval, interval.Start, cancellationToken);
+        if (_found is not null && _found != _prefix && Intervals.Count == 0)
+        {
+            _prefix = _found;
+            start = await ReadPointAsync(interval, interval.Start, cancellationToken);
+        }
+
+        var (current, changes) = (start.ToDictionary(state => state.Key), new List<ObjectState>());
+        if (interval.Replay is { } replay)
+        {
+            await foreach (
+                var change in KeyHistory
+                    .ReadChangesAsync(replay, cancellationToken)
+                    .Where(change => IsWanted(change.Key))
+            )
+            {
+                changes.AddRange(Apply(current, change, interval) is { } state ? [state] : []);
+            }
+
+            var late = replay.ReadLate.ToList();
+            changes.ForEach(state =>
+                state.IsLate = late.Exists(range => state.After >= range.From && state.After < range.To)
+            );
+        }
+
+        if (interval.End is { } end)
+        {
+            var later =
+                Intervals is [var next, ..] && next.Start.Point.Id == end.Point.Id
+                    ? _start
+                    : await ReadPointAsync(interval, end, cancellationToken);
+            changes.AddRange(Compare(current, later, interval));
+        }
+
+        _start = start;
+        _changes.InsertRange(0, changes);
+        Intervals.Insert(0, interval);
+    }
+
+    /// <summary>Starts over, with all namespaces.</summary>
+    /// <returns>The intervals to read again, newest first; none if it has all namespaces already.</returns>
+    public List<HistoryInterval> Widen()
+    {
+        if (_spaces is null)
+        {
+            return [];
+        }
+
+        List<HistoryInterval> intervals = [.. Enumerable.Reverse(Intervals)];
+        _spaces = null;
+        Clear();
+        return intervals;
+    }
+
+    public void Clear()
+    {
+        _start = [];
+        _changes.Clear();
+        Intervals.Clear();
+    }
+
+    public void Dispose() => _values.Dispose();
+
+    private static IEnumerable<ObjectState> Compare(
+        Dictionary<string, ObjectState> earlier,
+        List<ObjectState> later,
+        HistoryInterval interval
+    )
+    {
+        var (time, present) = (interval.End!.Point.StartedAt, later.ToDictionary(state => state.Key));
+        return
+        [
+            .. from state in earlier.Values
+            where !present.TryGetValue(state.Key, out var next) || next.Facts!.Uid != state.Facts!.Uid
+            select new ObjectState(state.Name, state.Key, null, time) { Interval = interval },
+            // All of them, because a status or the field managers may have changed.
+            .. later.Select(state => new ObjectState(state.Name, state.Key, state.Facts, time)
+            {
+                Interval = interval,
+                Value = state.Value,
+            }),
+        ];
+    }
+
+    // Most keys are ruled out by this, without reading their values.
+    private bool IsWanted(string key) =>
+        key.StartsWith(_prefix, StringComparison.Ordinal)
+        && key[_prefix.Length..].Split('/') is not ["events" or "minions", ..] and var path
+        && (
+            _spaces is null
+            || ObjectKeys.SpaceOf(path) is not { } space
+            || _spaces.Contains(space)
+            || path[0] is "rolebindings" or "roles"
+        );
+
+    private async Task<List<ObjectState>> ReadPointAsync(
+        HistoryInterval interval,
+        RestoreSource.FromPoint point,
+        CancellationToken cancellationToken
+    )
+    {
+        var states = new List<ObjectState>();
+        await KeyHistory.ReadKeysAsync(
+            point,
+            scratch,
+            (key, bytes) =>
+            {
+                if (
+                    _found != StoredObjects.Prefix
+                    && key.EndsWith($"/{StoredObjects.KubeSystem}", StringComparison.Ordinal)
+                    && StoredObjects.IsOfCluster(point, bytes.ToArray())
+                )
+                {
+                    _found = key[..^StoredObjects.KubeSystem.Length];
+                }
+
+                if (IsWanted(key) && Read(key, bytes) is var (name, facts) && facts.Keeper != Keeper.Cluster)
+                {
+                    states.Add(
+                        new(name, key, facts, point.Point.StartedAt)
+                        {
+                            Interval = interval,
+                            Value = (ObjectVersion.Of(name, key, point.Point.Id, null), _values.Add(bytes)),
+                        }
+                    );
+                }
+            },
+            cancellationToken
+        );
+        return states;
+    }
+
+    /// <returns>Null if the change is not a state of its own.</returns>
+    private ObjectState? Apply(Dictionary<string, ObjectState> current, KeyChange change, HistoryInterval interval)
+    {
+        var before = current.GetValueOrDefault(change.Key);
+        if (change.IsDeletion)
+        {
+            return current.Remove(change.Key)
+                ? new(before!.Name, change.Key, null, change.Time) { Interval = interval, After = change.After }
+                : null;
+        }
+
+        if (
+            Read(change.Key, change.Value.Span) is not var (name, facts)
+            || (facts.Keeper == Keeper.Cluster && before?.Facts!.Keeper is null or Keeper.Cluster)
+        )
+        {
+            return null;
+        }
+
+        var value = (
+            ObjectVersion.Of(name, change.Key, interval.Start.Point.Id, change.After),
+            _values.Add(change.Value.Span)
+        );
+        // The status of these types is not restored, and a lease is renewed every few seconds.
+        if (
+            before is not null
+            && name.Type is { IsKubernetes: true, Kind: not ("Job" or "Pod") }
+            && (before.Facts!.Fingerprint == facts.Fingerprint || (name.Type.Kind == "Lease" && !facts.IsTerminating))
+        )
+        {
+            before.Value = value;
+            return null;
+        }
+
+        return current[change.Key] = new(name, change.Key, facts, change.Time)
+        {
+            Interval = interval,
+            After = change.After,
+            Value = value,
+        };
+    }
+
+    private (ObjectName Name, StateFacts Facts)? Read(string key, ReadOnlySpan<byte> bytes)
+    {
+        var value = StoredValue.Of(bytes);
+        return _keys.NameOf(key, value) is { } name ? (name, StateFacts.Of(name, value, bytes, items)) : null;
+    }
+}

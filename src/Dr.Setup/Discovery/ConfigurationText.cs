@@ -1,0 +1,110 @@
+using Dr.Application.Configuration;
+using Dr.Recovery;
+using static Dr.Application.Configuration.YamlQuoting;
+
+namespace Dr.Setup.Discovery;
+
+/// <summary>Writes the commented dr.yaml for a discovered cluster. Pure.</summary>
+/// <param name="Recovery">The recipient of the identity that goes into the safe.</param>
+/// <param name="Prover">The recipient of the identity that stays on this machine.</param>
+internal sealed record ConfigurationText(
+    ClusterName Name,
+    DiscoveredCluster Cluster,
+    SshAccess Ssh,
+    StoreChoice Store,
+    string Recovery,
+    string Prover
+)
+{
+    public const string RecoveryIdentity = "keys/recovery.age";
+    public const string ProverIdentity = "keys/prover.age";
+    public const string Kubeconfig = "keys/export.kubeconfig";
+    public const string EtcdAuthority = "keys/etcd-ca.pem";
+    public const string EtcdCertificate = "keys/etcd-client.pem";
+    public const string EtcdKey = "keys/etcd-client.key";
+
+    public override string ToString() =>
+        $"""
+            {EditorSchema.Configuration.Line}
+            # What Dr protects, and where it stores it. dr-service and dr-restore both read this file.
+            # Paths are relative to this file. All keys: docs/reference/configuration.md
+            {string.Concat(Cluster.NotDiscovered.Select(gap => $"# Not discovered: {gap.ReplaceLineEndings(" ")}\n"))}
+            clusters:
+              - name: {Text($"{Name}")}    # part of every key in the store: do not change it
+            {Etcd}{ControlPlane}
+                # The cluster's objects, without Secrets. After you install a CRD, update the account:
+                # dr-service rbac | kubectl apply -f -
+                objects:
+                  kubeconfig: {Kubeconfig}
+
+                # The files on PersistentVolumes, copied by restic over SSH: docs/guides/back-up-volumes.md
+                volumes:
+                  types: all
+                  ssh: {YamlQuoting.Ssh(Ssh)}
+
+                # `dr-service run` stores every change, so that any moment can be restored: docs/guides/continuous-protection.md
+                continuous: {"{every: 10s, keep: 7d}"}
+
+                # Who can open the recovery points.
+                recipients:
+                  - {Recovery}    # {RecoveryIdentity}
+                  - {Prover}    # {ProverIdentity}
+
+            # Use a store outside the site that you protect.
+            store:
+            {Store.Yaml}
+
+            signing:
+              key: keys/signing.key
+              trusted: [keys/signing.pub.pem]
+
+            # Each is used if its file exists. {RecoveryIdentity} belongs only in the rescue kit, in the safe.
+            optionalIdentities: [{ProverIdentity}, {RecoveryIdentity}]
+
+            # `dr-service run` takes a backup every night: docs/guides/retention.md
+            # Add `alerts` so that a failed night is reported: docs/guides/alerts.md
+
+            """;
+
+    private string Etcd =>
+        Cluster.EtcdEndpoints.Count == 0
+            ? ""
+            : $"""
+
+                    # All members of the {Cluster.Etcd} etcd.
+                    etcd:
+                      endpoints: {List(Cluster.EtcdEndpoints)}
+                {EtcdTls}{EtcdLogin}
+                """;
+
+    private string EtcdLogin => Cluster.HasEtcdLogin ? $"      ssh: {YamlQuoting.Ssh(Ssh)}\n" : "";
+
+    private string EtcdTls =>
+        Cluster.EtcdCredentials is null
+            ? ""
+            : $"      tls: {{ca: {EtcdAuthority}, certificate: {EtcdCertificate}, key: {EtcdKey}}}\n";
+
+    private string ControlPlane =>
+        Cluster.Distribution == DiscoveredCluster.Kubeadm
+            ? $"""
+
+                    # Certificate authorities, encryption keys and kubeadm's configuration, from the first control plane that answers.
+                    kubeadm:
+                      controlPlanes: {List(Cluster.ControlPlanes)}
+                      ssh: {YamlQuoting.Ssh(Ssh)}
+                      recipients: [{Recovery}]    # only the identity in the safe opens the keys
+
+                """
+        : Cluster.KeyMaterial.Count == 0 ? ""
+        : $$"""
+
+                # The server token, without which the snapshot cannot be restored.
+                keys:
+                  recipients: [{{Recovery}}]    # only the identity in the safe opens the keys
+                  hosts:
+                    - {name: server, address: {{Text(Cluster.ControlPlanes[0])}}, ssh: {{YamlQuoting.Ssh(Ssh)}} }
+                  bundles:
+                    server: {host: server, paths: {{List(Cluster.KeyMaterial)}} }
+
+            """;
+}

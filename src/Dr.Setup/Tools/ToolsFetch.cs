@@ -1,0 +1,205 @@
+using System.IO.Compression;
+using System.Security.Cryptography;
+using Dr.Application.Configuration;
+using Dr.Application.Tools;
+using Dr.Errors;
+using Dr.Findings;
+using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.Hosts;
+using Dr.Modules.Sandboxes;
+using Dr.Recovery;
+using Dr.Runs;
+using Dr.Sources.Etcd.Capture;
+using Dr.Sources.Kubeadm.Capture;
+using Dr.Sources.Kubernetes.Capture;
+using Dr.Stores;
+
+namespace Dr.Setup.Tools;
+
+/// <summary>
+/// Copies etcd, etcdutl and kube-apiserver from the cluster, to this machine and into every store. Proofs run them, so only a user's command
+/// may call this: a compromised cluster must not be able to run code here.
+/// </summary>
+public sealed class ToolsFetch(DrConfiguration configuration, ClusterOptions cluster, ProgramEnvironment environment)
+{
+    private readonly List<Finding> _findings = [];
+
+    /// <returns>What was not fetched or stored.</returns>
+    /// <exception cref="DrException">The signing key is missing, or the programs cannot be installed here.</exception>
+    public async Task<IReadOnlyList<Finding>> RunAsync(
+        IProgress<RunEvent> progress,
+        CancellationToken cancellationToken
+    )
+    {
+        using var key = new ConfiguredKeys(configuration, environment.Variable).ReadSigningKey();
+        await StoredTools.UpdateAsync(configuration, cluster, environment, cancellationToken);
+        var (folder, etcd) = (new ToolFolder(cluster.Proof), cluster.Source<EtcdOptions>());
+        List<SshAccess> planes =
+        [
+            .. cluster.Source<KubeadmOptions>()?.ControlPlanes ?? [],
+            .. cluster.Sources.SelectMany(source => source.HostLogins).Select(login => login.Ssh),
+        ];
+        var members = etcd is { Ssh: { } ssh }
+            ? etcd.Connection.Endpoints.Select(url => ssh with { Address = url.IdnHost })
+            : [];
+        List<(Tool Tool, byte[] Packed)> fetched =
+        [
+            .. etcd is null ? [] : await FetchAsync(Tool.Etcd, [.. members, .. planes], progress, cancellationToken),
+            .. cluster.Source<ObjectOptions>() is null
+                ? []
+                : await FetchAsync(Tool.ApiServer, planes, progress, cancellationToken),
+        ];
+        if (fetched.Count == 0)
+        {
+            return _findings;
+        }
+
+        // A server that is down today keeps its earlier copy.
+        fetched.AddRange([
+            .. from tool in folder.Read()?.Programs ?? []
+            where !fetched.Exists(item => Tool.FolderOf(item.Tool.Name) == Tool.FolderOf(tool.Name))
+            select Pack(folder.PathOf(tool), tool),
+        ]);
+        AddOwnEtcdutl(fetched);
+        var set = new ToolSet(
+            cluster.Name,
+            environment.Clock.GetUtcNow(),
+            ServerPrograms.Machine,
+            [.. fetched.Select(item => item.Tool)]
+        );
+        var packed = fetched.ToDictionary(item => item.Tool.Name, item => item.Packed);
+        await folder.InstallAsync(
+            set,
+            tool => Task.FromResult<Stream>(new MemoryStream(packed[tool.Name])),
+            cancellationToken
+        );
+        foreach (
+            var (name, options) in configuration
+                .Copies.Select(copy => (copy.Name, copy.Store))
+                .Prepend((CopyOptions.Primary, configuration.Store))
+        )
+        {
+            var store = ConfiguredStore.Open(options, environment);
+            using var connections = store as IDisposable;
+            try
+            {
+                await StoredTools.PutAsync(
+                    store,
+                    new StoreLayout(options.Prefix, cluster.Name),
+                    set,
+                    packed,
+                    key,
+                    cancellationToken
+                );
+            }
+            catch (StoreException exception)
+            {
+                _findings.Add(
+                    new Finding(
+                        Severity.Warning,
+                        Codes.Tools.NotStored,
+                        name,
+                        $"other machines cannot take the programs from this store: {exception.Message}",
+                        exception.Hint
+                    )
+                );
+            }
+        }
+
+        return _findings;
+    }
+
+    private static (Tool Tool, byte[] Packed) Pack(string path, Tool tool)
+    {
+        var (content, packed) = (File.ReadAllBytes(path), new MemoryStream());
+        using (var compressor = new GZipStream(packed, CompressionLevel.Fastest))
+        {
+            compressor.Write(content);
+        }
+
+        return (
+            tool with
+            {
+                Sha256 = Convert.ToHexStringLower(SHA256.HashData(content)),
+                Size = content.Length,
+            },
+            packed.ToArray()
+        );
+    }
+
+    // Some images have no etcdutl. etcdctl restores a snapshot only before 3.6.
+    private void AddOwnEtcdutl(List<(Tool Tool, byte[] Packed)> fetched)
+    {
+        var tools = fetched.ConvertAll(item => item.Tool);
+        if (
+            tools.Find(tool => tool.Name == Tool.Etcd) is { } etcd
+            && !tools.Exists(tool =>
+                tool.Name == Tool.Etcdutl
+                || (tool.Name == Tool.Etcdctl && RequiredPrograms.EtcdctlRestores(etcd.Version))
+            )
+            && new ServerPrograms(environment.Variable("PATH")).Find(null, Tool.Etcdutl) is { } own
+        )
+        {
+            fetched.Add(Pack(own, new Tool(Tool.Etcdutl, null, Environment.MachineName, "", 0)));
+        }
+    }
+
+    private async Task<List<(Tool, byte[])>> FetchAsync(
+        string server,
+        IReadOnlyList<SshAccess> machines,
+        IProgress<RunEvent> progress,
+        CancellationToken cancellationToken
+    )
+    {
+        HostException? first = null;
+        foreach (var access in machines)
+        {
+            try
+            {
+                var programs = await progress.StepAsync(
+                    $"tools/{server}",
+                    $"copy {server} from {access.Address}",
+                    () =>
+                        ProgramDownload.RunAsync(
+                            new SshHost(access.Address, access, environment.Clock),
+                            server,
+                            server == Tool.Etcd ? [Tool.Etcdutl, Tool.Etcdctl] : [],
+                            cancellationToken
+                        ),
+                    found =>
+                        string.Join(
+                            ", ",
+                            found
+                                .Select(item => $"{item.Tool.Name} {item.Tool.Version}")
+                                .DefaultIfEmpty("it does not run there")
+                        )
+                );
+                if (programs.Count > 0)
+                {
+                    return programs;
+                }
+            }
+            catch (HostException exception)
+            {
+                first ??= exception;
+            }
+        }
+
+        _findings.Add(
+            new Finding(
+                Severity.Warning,
+                Codes.Tools.NotFetched,
+                server,
+                first?.Message
+                    ?? (
+                        machines.Count == 0
+                            ? "dr.yaml has no login for its machines"
+                            : $"no process of that name runs on {string.Join(", ", machines.Select(access => access.Address))}"
+                    ),
+                first?.Hint
+                    ?? $"Dr must log in as root or with sudo, through `kubeadm`, `etcd.ssh` or `keys.hosts`; or install the cluster's version of {server} on this machine"
+            )
+        );
+        return [];
+    }
+}
