@@ -1,5 +1,7 @@
 using Dr.Findings;
+using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
+using Dr.Json;
 using Dr.Manifests;
 using Dr.Modules.Browsing;
 using Dr.Modules.Restores;
@@ -18,9 +20,6 @@ namespace Dr.Sources.Etcd;
 /// <summary>etcd: a snapshot of the whole keyspace, restored onto all members at once.</summary>
 public sealed class EtcdModule : ISourceModule
 {
-    /// <summary>The key under <c>proof.binaries</c> for etcd and its tools.</summary>
-    public const string ProofPrograms = "etcd";
-
     public static ArtifactName Snapshot => SnapshotArtifact.TheName;
 
     public string Name => RestoreParts.Etcd;
@@ -30,7 +29,7 @@ public sealed class EtcdModule : ISourceModule
             new(Name)
             {
                 Order = 20,
-                ProofPrograms = ProofPrograms,
+                ProofPrograms = Tool.EtcdFolder,
                 IsLoss = (finding, _) => finding.Code == Codes.Etcd.V2Refused,
                 Sizes =
                 [
@@ -83,6 +82,36 @@ public sealed class EtcdModule : ISourceModule
         return inventory with { Etcd = etcd };
     }
 
+    public Inventory? TakeOver(Inventory planned, Inventory here) =>
+        !(planned.Etcd?.AsDeclared().Members ?? []).SequenceEqual(here.Etcd?.Members ?? []) ? null
+        : (planned.Etcd, here.Etcd) is ({ } etcd, { } own)
+            ? planned with
+            {
+                Etcd = etcd with { ClientTls = own.ClientTls, User = own.User, PasswordFile = own.PasswordFile },
+            }
+        : planned;
+
+    public Inventory? Correct(Inventory planned, Inventory given) =>
+        DrJson.AreEqual(planned.Etcd?.AsDeclared(), given.Etcd) ? planned : null;
+
+    public static bool EtcdctlRestores(string? version) => RequiredProgram.MinorOf(version) < new Version(3, 6);
+
+    public async Task<IReadOnlyList<RequiredProgram>> FindProgramsAsync(
+        ProgramSearch search,
+        CancellationToken cancellationToken
+    )
+    {
+        var part = search.Proves(Name) ? Name : null;
+        var etcd = await search.OfClusterAsync(Tool.Etcd, part, cancellationToken);
+        var restorer = await search.OfClusterAsync(Tool.Etcdutl, part, cancellationToken);
+        var older = await search.OfClusterAsync(Tool.Etcdctl, part, cancellationToken);
+        var hint =
+            $"the cluster's image has none, and a rebuild needs it too: put etcdutl {etcd.Version} from etcd's release on the PATH, then {ProgramSearch.Fetch}";
+        return restorer.Path is null && older.Path is not null && EtcdctlRestores(etcd.Version)
+            ? [etcd, older]
+            : [etcd, restorer with { Hint = etcd.Origin is null ? restorer.Hint : hint }];
+    }
+
     public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) =>
         [new EtcdRestore(setup), new MemberReplacement(setup)];
 
@@ -95,7 +124,7 @@ public sealed class EtcdModule : ISourceModule
         if (
             await SandboxMembers.CanRunAsync(
                 context.Sandbox,
-                context.Options.FolderOf(ProofPrograms),
+                context.Options.FolderOf(Tool.EtcdFolder),
                 cancellationToken
             )
         )
@@ -103,7 +132,7 @@ public sealed class EtcdModule : ISourceModule
             return SandboxMembers.Add(
                 inventory,
                 context.Sandbox,
-                context.Options.FolderOf(ProofPrograms),
+                context.Options.FolderOf(Tool.EtcdFolder),
                 context.Random
             );
         }
@@ -129,6 +158,21 @@ public sealed class EtcdModule : ISourceModule
                     ? string.Join(", ", restored.Tools.Values.Select(tool => tool.Version).Distinct())
                     : null,
             }
+            : null;
+
+    public PlanLines? Describe(RestorePlan plan) =>
+        plan.Etcd is { Source: var source } etcd
+            ? new(
+                [("holds", $"etcd revision {source.Revision}, database of {HumanText.Size(source.LargestSize)}")],
+                source.CapturedAt,
+                new(
+                    "Members to be created; the old cluster must not be responding",
+                    ["MEMBER", "HOST", "ADDRESS", "ETCD", "DATA DIRECTORY"],
+                    from member in plan.Inventory.RequiredEtcd.Members
+                    let version = etcd.Tools[member.Host].Version
+                    select new[] { member.Name, member.Host, member.ClientUrl.Authority, version, member.DataDirectory }
+                )
+            )
             : null;
 
     public IEnumerable<ReportLines> Describe(RestoreReport report) =>

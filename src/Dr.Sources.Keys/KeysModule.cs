@@ -51,6 +51,9 @@ public sealed class KeysModule : ISourceModule
             Keys = KeysSection.Read(root.Section(Name), inventory.Hosts),
         };
 
+    // A plan keeps the section only if it restores keys.
+    public Inventory Correct(Inventory planned, Inventory given) => planned;
+
     public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) => [new KeysRestore(setup)];
 
     public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) => new BundleBrowser(source, Name);

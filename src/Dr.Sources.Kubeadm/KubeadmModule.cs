@@ -55,6 +55,14 @@ public sealed class KubeadmModule : ISourceModule
         };
     }
 
+    public Inventory TakeOver(Inventory planned, Inventory here) =>
+        (planned.Kubeadm, here.Kubeadm) is ({ } kubeadm, { } own)
+            ? planned with
+            {
+                Kubeadm = kubeadm with { Etcdutl = own.Etcdutl },
+            }
+            : planned;
+
     public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) => [new KubeadmRestore(setup)];
 
     public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) => new BundleBrowser(source, Name);

@@ -19,9 +19,6 @@ namespace Dr.Sources.Kubernetes;
 /// <summary>The cluster's objects without Secrets: exported through the API, and written back through it.</summary>
 public sealed class KubernetesModule : ISourceModule
 {
-    /// <summary>The key under <c>proof.binaries</c> for kube-apiserver.</summary>
-    public const string ProofPrograms = "kubernetes";
-
     private const string NeedsApiServer = "objects are written through the API server, which must keep running";
 
     private static readonly Finding s_used = new(
@@ -45,7 +42,7 @@ public sealed class KubernetesModule : ISourceModule
                 ),
                 Excludes = [new(RestoreParts.Services, NeedsApiServer), new(RestoreParts.LoadBalancer, NeedsApiServer)],
                 ChangesIn = RestoreParts.Etcd,
-                ProofPrograms = ProofPrograms,
+                ProofPrograms = Tool.ApiServerFolder,
                 UsesOneServer = true,
                 Sizes =
                 [
@@ -74,6 +71,61 @@ public sealed class KubernetesModule : ISourceModule
         {
             Objects = ObjectsSection.Read(root.Section(Name)),
         };
+
+    public Inventory Target(ItemRequest request, Inventory inventory)
+    {
+        var (select, isCopy) = (request.Names[Name].ToList(), request.As is not null);
+        return inventory with
+        {
+            Objects = new ObjectsInventory
+            {
+                Kubeconfig = request.Target!.Kubeconfig,
+                Context = request.Target.Context,
+                Select = select,
+                IsTargeted = true,
+                Wait = request.Wait,
+                WithSecrets = true,
+                NamespaceMapping = isCopy
+                    ? request.MapToCopy(
+                        "namespace",
+                        new ObjectSelection([], select).Namespaces,
+                        NamespaceMapping.CheckName
+                    )
+                    : null,
+                Existing = request.Overwrite ? ExistingMode.Replace : ExistingMode.Keep,
+                CronJobs = isCopy ? CronJobMode.Suspend : CronJobMode.Keep,
+                Volumes = VolumeMode.Keep,
+                StorageClasses = request.StorageClasses,
+            },
+        };
+    }
+
+    public Inventory TakeOver(Inventory planned, Inventory here) =>
+        (planned.Objects, here.Objects) is ({ } objects, { } own)
+            ? planned with
+            {
+                Objects = objects with { Kubeconfig = own.Kubeconfig, Context = own.Context },
+            }
+            : planned;
+
+    // Options and the plan have changed the section.
+    public Inventory Correct(Inventory planned, Inventory given) => planned;
+
+    public async Task<IReadOnlyList<RequiredProgram>> FindProgramsAsync(
+        ProgramSearch search,
+        CancellationToken cancellationToken
+    )
+    {
+        var (isAlone, isProven) = (!search.Context.Sources.Contains(RestoreParts.Etcd), search.Proves(Name));
+        var server = await search.OfClusterAsync(Tool.ApiServer, isProven ? Name : null, cancellationToken) with
+        {
+            Purpose = "proofs of objects, and `restore` of Secrets or at a moment",
+            IsRequired = isAlone,
+        };
+        return isAlone
+            ? [await search.OfClusterAsync(Tool.Etcd, isProven ? RestoreParts.Etcd : null, cancellationToken), server]
+            : [server];
+    }
 
     public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) => [new ObjectsRestore(setup)];
 
@@ -105,6 +157,20 @@ public sealed class KubernetesModule : ISourceModule
             Objection = wasUsed ? s_used : null,
         };
     }
+
+    public PlanLines? Describe(RestorePlan plan) =>
+        plan.Objects is { Source: var source, Target: var target }
+            ? new(
+                [
+                    ("holds", $"{source.Objects} objects of Kubernetes {source.Server ?? "of an unknown version"}"),
+                    (
+                        "into",
+                        $"Kubernetes {target.Version} at {target.Server}{(plan.Inventory.RequiredObjects.Context is { } context ? $", context {context}" : "")}"
+                    ),
+                ],
+                source.CapturedAt
+            )
+            : null;
 
     public IEnumerable<ReportLines> Describe(RestoreReport report) =>
         report.Objects is { } objects ? [new(Name, Lines(objects))] : [];

@@ -1,5 +1,6 @@
 using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
+using Dr.Json;
 using Dr.Manifests;
 using Dr.Modules.Restores;
 using Dr.Modules.Sources;
@@ -54,6 +55,22 @@ public sealed class MachinesModule : ISourceModule
             Hardware = HardwareSection.Hardware(root, inventory.Hosts),
             Versions = HardwareSection.Versions(root.Section("versions")),
         };
+
+    public Inventory TakeOver(Inventory planned, Inventory here) =>
+        (planned.LoadBalancer, here.LoadBalancer) is ({ } balancer, { } own)
+            ? planned.AskedAs(here) with
+            {
+                LoadBalancer = balancer with { Ca = own.Ca },
+            }
+            : planned.AskedAs(here);
+
+    // The services are not compared, because a plan keeps only those that it starts.
+    public Inventory? Correct(Inventory planned, Inventory given) =>
+        DrJson.AreEqual(planned.LoadBalancer, given.LoadBalancer)
+        && DrJson.AreEqual(planned.Hardware, given.Hardware)
+        && DrJson.AreEqual(planned.Versions, given.Versions)
+            ? planned.AskedAs(given)
+            : null;
 
     public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) =>
         [new ServicesRestore(setup), new LoadBalancerRestore(setup)];

@@ -2,6 +2,7 @@ using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
+using Dr.Json;
 using Dr.Manifests;
 using Dr.Modules.Browsing;
 using Dr.Modules.Restores;
@@ -35,13 +36,6 @@ public sealed class MySqlModule : ISourceModule
             )
             : null;
 
-    /// <summary>The database server for proofs; null if none is installed.</summary>
-    public static (string? Path, string Hint) FindServer(ProofOptions options, ServerPrograms programs) =>
-        (DatabasePrograms.Find(options, programs)?.Server, DatabasePrograms.Hint);
-
-    /// <summary>The program that reads the binary log of either flavour; null if none is installed.</summary>
-    public static string? FindLogReader(SourceContext context) => BinlogDownload.Find(context, isMariaDb: true);
-
     public IReadOnlyList<PartDefinition> Definitions =>
         [
             new(Name)
@@ -49,6 +43,7 @@ public sealed class MySqlModule : ISourceModule
                 Order = 40,
                 ProofPrograms = MySqlPrograms.Key,
                 UsesOneServer = true,
+                HasHistory = true,
                 IsLoss = (finding, _) =>
                     finding.Code
                         is Codes.Mysql.ReplicationFiltered
@@ -81,6 +76,85 @@ public sealed class MySqlModule : ISourceModule
         {
             MySql = MySqlSection.Read(root.Section(Name)),
         };
+
+    public Inventory Target(ItemRequest request, Inventory inventory)
+    {
+        var names = request.Names[Name].ToList();
+        var isSchema = names.Select(name => !name.Contains('.')).Distinct().ToList() is [var all]
+            ? all
+            : throw new DrException(
+                ErrorCode.Usage,
+                "cannot restore a whole schema and single tables at once",
+                "use one command for each"
+            );
+        var server = MySqlInventory.Of(
+            request.Sources.OfType<MySqlOptions>().FirstOrDefault()?.Connection
+                ?? throw new DrException(
+                    ErrorCode.Usage,
+                    $"cannot restore {names[0]}: cluster {inventory.Cluster} has no 'mysql' section in dr.yaml",
+                    "add it, or describe the server in an inventory for `dr-restore run POINT --inventory FILE --table SCHEMA.TABLE`"
+                )
+        );
+        var schemas = names.Select(name => name.Split('.')[0]).ToHashSet();
+        return inventory with
+        {
+            MySql = server with
+            {
+                User = request.DatabaseAccount?.User ?? server.User,
+                PasswordFile = request.DatabaseAccount is { } account ? account.PasswordFile : server.PasswordFile,
+                Tables = isSchema ? null : names,
+                OnlySchemas = isSchema ? names : null,
+                // A schema cannot be replaced in one step.
+                Overwrite =
+                    isSchema ? OverwriteMode.Refuse
+                    : request.Overwrite ? OverwriteMode.Replace
+                    : OverwriteMode.Keep,
+                Schemas = request.As is null ? server.Schemas : request.MapToCopy("schema", schemas, name => name),
+                // The server is in use already, so its settings for Rancher are no reason to refuse a table.
+                RancherNodes = 0,
+            },
+        };
+    }
+
+    // One machine may reach a server through a socket, and the other through its address.
+    public Inventory? TakeOver(Inventory planned, Inventory here) =>
+        (planned.MySql, here.MySql) is not ({ } server, { } own) ? planned
+        : server.Host is not null && own.Host is not null && (server.Host, server.Port) != (own.Host, own.Port) ? null
+        : planned with
+        {
+            MySql = server with
+            {
+                Host = own.Host,
+                Port = own.Port,
+                Socket = own.Socket,
+                User = own.User,
+                PasswordFile = own.PasswordFile,
+                PasswordVariable = own.PasswordVariable,
+                Tls = own.Tls,
+            },
+        };
+
+    public Inventory? Correct(Inventory planned, Inventory given) =>
+        DrJson.AreEqual(planned.MySql, given.MySql) ? planned : null;
+
+    public Task<IReadOnlyList<RequiredProgram>> FindProgramsAsync(
+        ProgramSearch search,
+        CancellationToken cancellationToken
+    )
+    {
+        var path = DatabasePrograms.Find(search.Context.Programs, search.Installed)?.Server;
+        RequiredProgram server = new("mariadbd or mysqld", "proofs", path, DatabasePrograms.Hint)
+        {
+            ProvesPart = search.Proves(Name) ? Name : null,
+        };
+        RequiredProgram reader = new(
+            "mariadb-binlog or mysqlbinlog",
+            "continuous protection",
+            BinlogDownload.Find(search.Context, isMariaDb: true),
+            "install the client package of the server's flavour, such as mariadb-client"
+        );
+        return Task.FromResult<IReadOnlyList<RequiredProgram>>(search.IsContinuous ? [server, reader] : [server]);
+    }
 
     public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) => [new MySqlRestore(setup)];
 
@@ -125,35 +199,8 @@ public sealed class MySqlModule : ISourceModule
             }
             : null;
 
-    public IEnumerable<ReportLines> Describe(RestoreReport report) =>
-        report.MySql is { } mysql ? [new(Name, Lines(mysql))] : [];
+    public PlanLines? Describe(RestorePlan plan) => plan.MySql is { } mysql ? MySqlText.Lines(mysql) : null;
 
-    private static IEnumerable<(string, string)> Lines(MySqlObservation mysql) =>
-        [
-            ("database", $"{string.Join(", ", mysql.Schemas)} on {mysql.Server}"),
-            (
-                "tables",
-                $"{mysql.Tables}, {mysql.Rows} rows; "
-                    + (
-                        mysql.Equal is { } equal
-                            ? equal == mysql.Tables
-                                ? "every digest is the captured one"
-                                : $"only {equal} have the captured digest"
-                            : "counted, a plain dump has no digests to compare with"
-                    )
-            ),
-            (
-                "foreign keys",
-                $"{mysql.ForeignKeys}, {(mysql.Orphans == 0 ? "no orphans" : $"{mysql.Orphans} ORPHANS")}"
-            ),
-            (
-                "code",
-                $"{mysql.Views} views, {mysql.Routines} routines, {mysql.Triggers} triggers, {mysql.Events} events"
-            ),
-            ("check table", $"{mysql.Sound} of {mysql.Tables} sound"),
-            .. mysql.Replayed is { } count
-                ? [("then replayed", HumanText.Count(count, "transaction"))]
-                : Array.Empty<(string, string)>(),
-            .. (mysql.Discarded ?? []).Select(lost => ("discarded", $"{lost.Name}: {lost.Text}")),
-        ];
+    public IEnumerable<ReportLines> Describe(RestoreReport report) =>
+        report.MySql is { } mysql ? [new(Name, MySqlText.Lines(mysql))] : [];
 }

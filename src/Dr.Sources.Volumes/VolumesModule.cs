@@ -71,23 +71,6 @@ public sealed class VolumesModule : ISourceModule
     public Inventory Narrow(Inventory inventory, IReadOnlyList<string> selection) =>
         inventory.Volumes is { } volumes ? inventory with { Volumes = volumes with { Select = selection } } : inventory;
 
-    /// <summary>The section for restoring the files of the claims that a plan restores, with the login of dr.yaml.</summary>
-    public static VolumesInventory ForClaims(
-        IReadOnlyList<IConfiguredSource> sources,
-        KubectlContext target,
-        bool overwrite
-    ) =>
-        new()
-        {
-            Kubeconfig = target.Kubeconfig,
-            Context = target.Context,
-            Login = (
-                sources.OfType<VolumeOptions>().FirstOrDefault() ?? new VolumeOptions(VolumeTools.Standard)
-            ).LoginWith(sources),
-            KeepsFiles = !overwrite,
-            HelperImage = sources.OfType<VolumeOptions>().FirstOrDefault()?.HelperImage,
-        };
-
     /// <summary>One line for each database on the volumes of dr.yaml: where it is, and how it will be copied. Needs no store.</summary>
     /// <exception cref="DrException">The API server cannot be reached, or refuses.</exception>
     public static async Task<IReadOnlyList<string>> ListDatabasesAsync(
@@ -104,19 +87,6 @@ public sealed class VolumesModule : ISourceModule
 
         return [.. list.Report.Items.Select(item => $"{item.Subject}: {item.Text}")];
     }
-
-    /// <summary>The servers that the databases of a point need for their proof.</summary>
-    public static async Task<IReadOnlyList<RequiredServer>> FindServersAsync(
-        Manifest manifest,
-        SourceContext context,
-        CancellationToken cancellationToken
-    ) =>
-        await new EnginePrograms(context.Programs, new(context.Variable("PATH")), context.Clock).FindAllAsync(
-            from stored in StoredDatabase.Of(VolumesFacts.Of(manifest))
-            where !stored.Snapshot.IgnoresDatabases
-            select (stored.Name, stored.Database.Engine, stored.Database.Version),
-            cancellationToken
-        );
 
     public ISharedData SharedData(SourceStorage storage) => new SnapshotPruning(_tools, storage);
 
@@ -145,6 +115,66 @@ public sealed class VolumesModule : ISourceModule
             is { } damage
             ? [damage]
         : [];
+
+    /// <remarks>It restores the files of the claims that the same plan restores.</remarks>
+    public Inventory Target(ItemRequest request, Inventory inventory)
+    {
+        var options = request.Sources.OfType<VolumeOptions>().FirstOrDefault() ?? new(_tools);
+        return inventory with
+        {
+            Volumes = new()
+            {
+                Kubeconfig = request.Target!.Kubeconfig,
+                Context = request.Target.Context,
+                Login = options.LoginWith(request.Sources),
+                KeepsFiles = !request.Overwrite,
+                HelperImage = options.HelperImage,
+            },
+        };
+    }
+
+    // A plan without a kubeconfig gets none: that of a rehearsal must not lead to the real cluster.
+    public Inventory TakeOver(Inventory planned, Inventory here) =>
+        (planned.Volumes, here.Volumes) is ({ Kubeconfig: not null } volumes, { } own)
+            ? planned with
+            {
+                Volumes = volumes with { Kubeconfig = own.Kubeconfig, Context = own.Context },
+            }
+            : planned;
+
+    public Task<IReadOnlyList<RequiredProgram>> FindProgramsAsync(
+        ProgramSearch search,
+        CancellationToken cancellationToken
+    )
+    {
+        var restic = (_tools with { Path = search.Context.Variable("PATH") }).Program;
+        return Task.FromResult<IReadOnlyList<RequiredProgram>>([
+            new("restic", Name, restic, VolumeTools.InstallHint),
+            search.Ssh,
+        ]);
+    }
+
+    public async Task<IReadOnlyList<RequiredProgram>> FindDatabaseServersAsync(
+        SourceContext context,
+        Func<Task<Manifest?>> newest,
+        CancellationToken cancellationToken
+    )
+    {
+        var servers = await new EnginePrograms(
+            context.Programs,
+            new(context.Variable("PATH")),
+            context.Clock
+        ).FindAllAsync(
+            from stored in await newest() is { } manifest ? StoredDatabase.Of(VolumesFacts.Of(manifest)) : []
+            where !stored.Snapshot.IgnoresDatabases
+            select (stored.Name, stored.Database.Engine, stored.Database.Version),
+            cancellationToken
+        );
+        return servers.ConvertAll(server => new RequiredProgram(server.Name, server.Purpose, server.Path, server.Hint)
+        {
+            IsRequired = false,
+        });
+    }
 
     public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) => [new VolumesRestore(_tools, setup)];
 

@@ -5,7 +5,6 @@ using Dr.Pipelines.Age;
 using Dr.Protection;
 using Dr.Retention;
 using Dr.Schedules;
-using Dr.Sources.Keys.Capture;
 
 namespace Dr.Application.Configuration;
 
@@ -18,7 +17,7 @@ public sealed record ClusterOptions
     public IReadOnlyList<IConfiguredSource> Sources { get; init; } = [];
 
     /// <summary>Whether there is anything to capture. A declaration that all keys are kept elsewhere is not.</summary>
-    public bool HasSource => Sources.Any(source => source is not KeyCaptureOptions { Bundles.Count: 0 });
+    public bool HasSource => Sources.Any(source => source.HasData);
 
     /// <summary>Who may open its points.</summary>
     public IReadOnlyList<Recipient> Recipients { get; init; } = [];

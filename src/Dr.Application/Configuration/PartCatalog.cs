@@ -14,6 +14,8 @@ public sealed class PartCatalog(IReadOnlyList<ISourceModule> modules)
     /// <summary>The names that <c>--only</c> takes.</summary>
     public IReadOnlyList<string> Names => [.. All.Where(part => part.Repairs is null).Select(part => part.Name)];
 
+    public IEnumerable<string> WithHistory => All.Where(part => part.HasHistory).Select(part => part.Name);
+
     /// <summary>A part of another release gets the default facts.</summary>
     public PartDefinition this[string name] => All.FirstOrDefault(part => part.Name == name) ?? new(name);
 

@@ -9,7 +9,6 @@ using Dr.Modules.Topology;
 using Dr.Proofs;
 using Dr.Recovery;
 using Dr.Runs;
-using Dr.Sources.Etcd.Planning;
 
 namespace Dr.Application.Drills;
 
@@ -35,7 +34,7 @@ public sealed class RehearsalDrill(
         try
         {
             // The proof signed here may supersede one that failed this same comparison.
-            var recorded = plan.Etcd is null
+            var recorded = !plan.Parts.Contains(RestoreParts.Etcd)
                 ? []
                 : await new RecordedKeyspace(source.Reader, scratch, progress).CompareAsync(
                     source.Point,

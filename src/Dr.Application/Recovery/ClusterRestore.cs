@@ -124,10 +124,10 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
     {
         if (!RunFolder.Exists(setup.RunsFolder, run))
         {
-            return new RunTakeover(inventory, setup, Catalog).TakeAsync(run, cancellationToken);
+            return new RunTakeover(inventory, setup, Modules).TakeAsync(run, cancellationToken);
         }
 
-        new RunTakeover(inventory, setup, Catalog).Update(run);
+        new RunTakeover(inventory, setup, Modules).Update(run);
         return Task.CompletedTask;
     }
 

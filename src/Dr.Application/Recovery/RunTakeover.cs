@@ -4,21 +4,17 @@ using Dr.Errors;
 using Dr.Infrastructure.Hosts;
 using Dr.Json;
 using Dr.Modules.Restores;
+using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Etcd.Recovery;
-using Dr.Sources.Keys.Planning;
-using Dr.Sources.Kubeadm.Planning;
-using Dr.Sources.Kubernetes.Planning;
-using Dr.Sources.Machines.Planning;
-using Dr.Sources.MySql.Planning;
 
 namespace Dr.Application.Recovery;
 
 /// <summary>Takes over a run that another machine started and cannot continue, using the copies on the hosts.</summary>
-internal sealed class RunTakeover(Inventory inventory, RestoreSetup setup, PartCatalog parts)
+internal sealed class RunTakeover(Inventory inventory, RestoreSetup setup, IReadOnlyList<ISourceModule> modules)
 {
     private const string ReadScript = """
         [ -e "$1" ] || exit 1
@@ -47,7 +43,7 @@ internal sealed class RunTakeover(Inventory inventory, RestoreSetup setup, PartC
 
         RefuseLiving(run, copies);
         var best = copies.MaxBy(copy => copy.Copy.Journal.Count)!;
-        var plan = WithOwnPaths(best.Copy.Plan) with { Machine = HostClaim.Here };
+        var plan = best.Copy.Plan with { Inventory = FromHere(best.Copy.Plan), Machine = HostClaim.Here };
         RefuseWithoutFile(plan, best.Entry);
         RunFolder.Adopt(setup.RunsFolder, best.Copy with { Plan = plan });
         var claim = new HostClaim(run, setup.Clock.GetUtcNow(), HostClaim.Here);
@@ -60,33 +56,16 @@ internal sealed class RunTakeover(Inventory inventory, RestoreSetup setup, PartC
     public void Update(RunId run)
     {
         var (folder, plan) = RunFolder.Find(setup.RunsFolder, run);
-        // why read and set: an earlier release may have stored these sections without fields that now have defaults
-        var stored = plan.Inventory;
-        var own = stored with
-        {
-            Etcd = stored.Etcd,
-            MySql = stored.MySql,
-            LoadBalancer = stored.LoadBalancer,
-            Hardware = stored.Hardware,
-            Versions = stored.Versions,
-        };
-        // A plan keeps only the parts of these sections that it restores.
-        var kept = inventory.WithHostsOf(own) with
-        {
-            Keys = own.Keys,
-            Services = own.Services,
-            Objects = own.Objects,
-        };
-        if (!DrJson.ToBytes(own with { Etcd = own.Etcd?.AsDeclared() }).SequenceEqual(DrJson.ToBytes(kept)))
-        {
-            throw new DrException(
+        var own = plan.Inventory;
+        var isSame = own.Cluster == inventory.Cluster && DrJson.AreEqual(own.Hosts, inventory.WithHostsOf(own).Hosts);
+        var corrected =
+            Apply(isSame ? own : null, (module, planned) => module.Correct(planned, inventory))
+            ?? throw new DrException(
                 ErrorCode.Usage,
                 $"{run} is on this machine already with another inventory, which cannot be replaced",
                 $"run `dr-restore resume {run}` to continue with its own inventory, or start a new run to use this one"
             );
-        }
-
-        folder.Exchange(plan with { Inventory = own.AskedAs(inventory) });
+        folder.Exchange(plan with { Inventory = corrected });
     }
 
     private static async Task<FoundCopy?> FindAsync(
@@ -164,86 +143,29 @@ internal sealed class RunTakeover(Inventory inventory, RestoreSetup setup, PartC
             $"put it there first: {whence}"
         );
 
-    private RestorePlan WithOwnPaths(RestorePlan plan)
+    // The planned work, including its options, stays unchanged. This inventory supplies only this machine's logins and paths.
+    private Inventory FromHere(RestorePlan plan)
     {
-        var startedAt = plan.Inventory;
+        var (startedAt, parts) = (plan.Inventory, new PartCatalog(modules));
         var hosts = inventory.WithHostsOf(startedAt).Hosts;
-        var same =
+        var isSame =
             startedAt.Cluster == inventory.Cluster
             && startedAt.Hosts.Select(Place).SequenceEqual(hosts.Select(Place))
-            && (startedAt.Etcd?.AsDeclared().Members ?? []).SequenceEqual(inventory.Etcd?.Members ?? [])
-            && !parts.PlacedIn(startedAt).Except(parts.PlacedIn(inventory)).Any()
-            && IsSameServer(startedAt.MySql, inventory.MySql);
-        if (!same)
-        {
-            throw new DrException(
+            && !parts.PlacedIn(startedAt).Except(parts.PlacedIn(inventory)).Any();
+        var reached = startedAt.Hosts.Zip(hosts, (host, here) => host with { Kind = here.Kind, Ssh = here.Ssh });
+        return Apply(
+                isSame ? startedAt with { Hosts = [.. reached] } : null,
+                (module, planned) => module.TakeOver(planned, inventory)
+            )
+            ?? throw new DrException(
                 ErrorCode.Usage,
                 $"{plan.Run} restores onto other machines than this inventory names",
                 "use the inventory with which it was started; only this machine's connection settings and local file paths may differ"
             );
-        }
-
-        return plan with
-        {
-            Inventory = FromHere(startedAt, hosts),
-        };
     }
 
-    // The planned work, including its options, stays unchanged. This inventory supplies only this machine's connection settings and the
-    // paths of its keys, passwords and certificates.
-    private Inventory FromHere(Inventory startedAt, IReadOnlyList<HostEntry> hosts) =>
-        startedAt.AskedAs(inventory) with
-        {
-            Hosts = [.. startedAt.Hosts.Zip(hosts, (host, here) => host with { Kind = here.Kind, Ssh = here.Ssh })],
-            Etcd = Own(
-                startedAt.Etcd,
-                inventory.Etcd,
-                (etcd, here) =>
-                    etcd with
-                    {
-                        ClientTls = here.ClientTls,
-                        User = here.User,
-                        PasswordFile = here.PasswordFile,
-                    }
-            ),
-            Kubeadm = Own(
-                startedAt.Kubeadm,
-                inventory.Kubeadm,
-                (kubeadm, here) => kubeadm with { Etcdutl = here.Etcdutl }
-            ),
-            MySql = Own(
-                startedAt.MySql,
-                inventory.MySql,
-                (database, here) =>
-                    database with
-                    {
-                        Host = here.Host,
-                        Port = here.Port,
-                        Socket = here.Socket,
-                        User = here.User,
-                        PasswordFile = here.PasswordFile,
-                        PasswordVariable = here.PasswordVariable,
-                        Tls = here.Tls,
-                    }
-            ),
-            Objects = Own(
-                startedAt.Objects,
-                inventory.Objects,
-                (objects, here) => objects with { Kubeconfig = here.Kubeconfig, Context = here.Context }
-            ),
-            LoadBalancer = Own(
-                startedAt.LoadBalancer,
-                inventory.LoadBalancer,
-                (balancer, here) => balancer with { Ca = here.Ca }
-            ),
-        };
-
-    private static T? Own<T>(T? startedAt, T? here, Func<T, T, T> change)
-        where T : class => startedAt is null || here is null ? startedAt : change(startedAt, here);
-
-    // One machine may reach a server through a socket, and the other through its address.
-    private static bool IsSameServer(MySqlInventory? startedAt, MySqlInventory? here) =>
-        startedAt?.Host is null || here?.Host is null || (startedAt.Host, startedAt.Port) == (here.Host, here.Port);
+    private Inventory? Apply(Inventory? start, Func<ISourceModule, Inventory, Inventory?> change) =>
+        modules.Aggregate(start, (planned, module) => planned is null ? null : change(module, planned));
 
     private static (string, string, string) Place(HostEntry host) => (host.Name, host.Address, host.Directory);
 

@@ -3,7 +3,6 @@ using Dr.Infrastructure.Wording;
 using Dr.Manifests;
 using Dr.Modules.Topology;
 using Dr.Protection;
-using Dr.Sources.Volumes.Format;
 
 namespace Dr.Application.Status;
 
@@ -26,14 +25,14 @@ public static class SourceLosses
                     .Distinct(),
                 .. point
                     .Manifest.LeftOut.Where(left =>
-                        left.What.StartsWith($"{VolumesFacts.Source}/", StringComparison.Ordinal)
+                        left.What.StartsWith($"{RestoreParts.Volumes}/", StringComparison.Ordinal)
                         && left.Why.Contains(ConfigurationFile.Name, StringComparison.Ordinal)
                     )
                     .Select(left =>
-                        $"{VolumesFacts.Source}:{left.What[(VolumesFacts.Source.Length + 1)..]} (by choice)"
+                        $"{RestoreParts.Volumes}:{left.What[(RestoreParts.Volumes.Length + 1)..]} (by choice)"
                     ),
                 .. point.Sources.Contains(RestoreParts.Objects)
-                && !point.Sources.Concat(point.Missing).Contains(VolumesFacts.Source)
+                && !point.Sources.Concat(point.Missing).Contains(RestoreParts.Volumes)
                     ? ["the files on volumes"]
                     : Array.Empty<string>(),
             ];

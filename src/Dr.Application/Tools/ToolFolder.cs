@@ -4,6 +4,7 @@ using Dr.Errors;
 using Dr.Infrastructure.Hosts;
 using Dr.Json;
 using Dr.Modules.Sandboxes;
+using Dr.Modules.Topology;
 
 namespace Dr.Application.Tools;
 

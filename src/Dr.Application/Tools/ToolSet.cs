@@ -1,8 +1,7 @@
 using System.Text.Json;
 using Dr.Errors;
 using Dr.Json;
-using Dr.Sources.Etcd;
-using Dr.Sources.Kubernetes;
+using Dr.Modules.Topology;
 
 namespace Dr.Application.Tools;
 
@@ -35,26 +34,4 @@ public sealed record ToolSet(
             );
         }
     }
-}
-
-/// <param name="Origin">The machine that it was copied from.</param>
-/// <param name="Version">Null if it did not report one.</param>
-public sealed record Tool(string Name, string? Version, string Origin, string Sha256, long Size)
-{
-    public const string Etcd = "etcd";
-    public const string Etcdutl = "etcdutl";
-    public const string Etcdctl = "etcdctl";
-    public const string ApiServer = "kube-apiserver";
-
-    /// <summary>Of its compressed object in the store.</summary>
-    public long StoredSize { get; init; }
-
-    /// <summary>Its key under <c>proof.binaries</c>; null for a program that Dr does not fetch.</summary>
-    public static string? FolderOf(string name) =>
-        name switch
-        {
-            Etcd or Etcdutl or Etcdctl => EtcdModule.ProofPrograms,
-            ApiServer => KubernetesModule.ProofPrograms,
-            _ => null,
-        };
 }

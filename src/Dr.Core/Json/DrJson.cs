@@ -18,6 +18,8 @@ public static class DrJson
 
     public static byte[] ToBytes<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, Options);
 
+    public static bool AreEqual<T>(T left, T right) => ToBytes(left).SequenceEqual(ToBytes(right));
+
     private static JsonSerializerOptions Create(bool indented) =>
         new(JsonSerializerDefaults.Web)
         {

@@ -101,8 +101,8 @@ public sealed class SandboxCluster(Sandbox sandbox, string etcd, string apiServe
     {
         var programs = new ServerPrograms(environment.Variable("PATH"));
         return (
-            programs.Find(options.FolderOf(EtcdModule.ProofPrograms), "etcd"),
-            programs.Find(options.FolderOf(KubernetesModule.ProofPrograms), "kube-apiserver")
+            programs.Find(options.FolderOf(Tool.EtcdFolder), "etcd"),
+            programs.Find(options.FolderOf(Tool.ApiServerFolder), "kube-apiserver")
         );
     }
 

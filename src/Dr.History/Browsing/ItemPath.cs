@@ -3,7 +3,6 @@ using Dr.Infrastructure.Wording;
 using Dr.Modules.Topology;
 using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Model;
-using Dr.Sources.Volumes.Format;
 
 namespace Dr.History.Browsing;
 
@@ -38,7 +37,7 @@ public sealed record ItemPath(string Part, string Name)
                 Name = $"{kind}/{space}/{name}",
             },
             (RestoreParts.Objects, _) => this,
-            (VolumesFacts.Source, _) => this with { Name = $"{space}/{Name}".TrimEnd('/') },
+            (RestoreParts.Volumes, _) => this with { Name = $"{space}/{Name}".TrimEnd('/') },
             _ => throw new DrException(
                 ErrorCode.Usage,
                 $"-n applies to objects and volumes, not to {Part}",

@@ -109,12 +109,12 @@ public sealed class HistoryListing(StoredHistory history)
     // If the store has neither, the first query reports that.
     private List<ItemPath?> Everything()
     {
-        var hasTables = history.PointsWith(RestoreParts.MySql).Count > 0;
+        var others = history.OtherParts.Where(part => history.PointsWith(part).Count > 0).ToList();
         var hasKeys = history.PointsWith(history.SourceOf(RestoreParts.Objects)).Count > 0;
         return
         [
-            .. hasKeys || !hasTables ? [null] : Array.Empty<ItemPath?>(),
-            .. hasTables ? [new ItemPath(RestoreParts.MySql, "")] : Array.Empty<ItemPath>(),
+            .. hasKeys || others.Count == 0 ? [null] : Array.Empty<ItemPath?>(),
+            .. others.Select(part => new ItemPath(part, "")),
         ];
     }
 }

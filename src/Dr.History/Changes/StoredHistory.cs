@@ -29,6 +29,9 @@ public sealed class StoredHistory(
 
     internal string Scratch => scratch;
 
+    /// <inheritdoc cref="PartDefinition.HasHistory"/>
+    internal IEnumerable<string> OtherParts => new PartCatalog(modules).WithHistory;
+
     /// <summary>The types of the newest point that has objects.</summary>
     public IReadOnlyList<ResourceType> Types =>
         field ??= PointsWith(RestoreParts.Objects).FirstOrDefault() is { } point

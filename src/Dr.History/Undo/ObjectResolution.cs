@@ -40,7 +40,7 @@ public sealed class ObjectResolution : IDisposable
 
     private bool HasPrograms => _sandbox.FindMissingProgram(RestoreParts.Objects) is null;
 
-    private bool IsCopy => _request.As is not null;
+    private bool IsCopy => _request.Options.As is not null;
 
     /// <summary>The sandbox starts in the background, while the store is read.</summary>
     /// <param name="note">Takes lines for the user.</param>
@@ -52,7 +52,7 @@ public sealed class ObjectResolution : IDisposable
         Action<string> note
     )
     {
-        if (request.Target is null || history.PointsWith(RestoreParts.Etcd) is not [_, ..] points)
+        if (request.Options.Target is null || history.PointsWith(RestoreParts.Etcd) is not [_, ..] points)
         {
             return null;
         }
@@ -162,7 +162,7 @@ public sealed class ObjectResolution : IDisposable
         {
             if (mistake is not null)
             {
-                choice.AddMistake(item, mistake, withSurvivors: !_isCurrent || _request.Overwrite || IsCopy);
+                choice.AddMistake(item, mistake, withSurvivors: !_isCurrent || _request.Options.Overwrite || IsCopy);
             }
             else
             {

@@ -39,6 +39,9 @@ public sealed record PartDefinition(string Name)
     /// <summary>The part that this one repairs while it runs. Such a part uses the other's section, and cannot be selected.</summary>
     public string? Repairs { get; init; }
 
+    /// <summary>Whether <c>history</c> lists its items by default, and the shell completes <c>PART:</c> for them.</summary>
+    public bool HasHistory { get; init; }
+
     /// <summary>Whether a preflight must measure the hosts of the inventory for it.</summary>
     public bool UsesHosts { get; init; }
 

@@ -13,6 +13,9 @@ public interface IConfiguredSource
     /// <inheritdoc cref="ISourceModule.Name"/>
     string Name { get; }
 
+    /// <summary>False if it only declares that its data is kept elsewhere.</summary>
+    bool HasData => true;
+
     /// <summary>The file with the client certificate that Dr logs in with, or a kubeconfig; its expiry is checked.</summary>
     string? LoginFile => null;
 

@@ -2,6 +2,7 @@ using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Yaml;
+using Dr.Json;
 using Dr.Manifests;
 using Dr.Modules.Browsing;
 using Dr.Modules.Restores;
@@ -38,6 +39,31 @@ public interface ISourceModule
 
     /// <summary>Limits its section of the inventory to the entries of <c>--select</c>; null if the source has no such selection.</summary>
     Inventory? Narrow(Inventory inventory, IReadOnlyList<string> selection) => null;
+
+    /// <summary>Adds its section for the single items that <c>restore</c> was asked for; null if it cannot restore single items.</summary>
+    /// <exception cref="DrException">The request cannot work (<see cref="ErrorCode.Usage"/>).</exception>
+    Inventory? Target(ItemRequest request, Inventory inventory) => null;
+
+    /// <summary>For a run that another machine has started: takes the logins and local paths of its sections from this machine's inventory.</summary>
+    /// <returns>Null if that names other servers.</returns>
+    Inventory? TakeOver(Inventory planned, Inventory here) => planned;
+
+    /// <summary>For a run that is resumed with an inventory on its own machine: takes the corrections that its sections allow.</summary>
+    /// <returns>Null if they differ in any other way.</returns>
+    Inventory? Correct(Inventory planned, Inventory given) =>
+        DrJson.AreEqual(planned.Section<object>(Name), given.Section<object>(Name)) ? planned : null;
+
+    /// <summary>The programs that it needs on this machine. Called only if the source is configured.</summary>
+    Task<IReadOnlyList<RequiredProgram>> FindProgramsAsync(ProgramSearch search, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<RequiredProgram>>([]);
+
+    /// <summary>The same for the servers that check the databases inside its data.</summary>
+    /// <param name="newest">Reads the newest point with this source from the store.</param>
+    Task<IReadOnlyList<RequiredProgram>> FindDatabaseServersAsync(
+        SourceContext context,
+        Func<Task<Manifest?>> newest,
+        CancellationToken cancellationToken
+    ) => Task.FromResult<IReadOnlyList<RequiredProgram>>([]);
 
     /// <summary>What it keeps in that store outside the points; null if it never keeps anything there.</summary>
     ISharedData? SharedData(SourceStorage storage) => null;
@@ -88,6 +114,9 @@ public interface ISourceModule
     /// <summary>What a restore shows about this source of the point; null if it was not restored.</summary>
     SourceVerdict? Evaluate(Manifest manifest, RestorePlan plan, RestoreReport report);
 
+    /// <summary>Its section of a plan, for the user's confirmation; null if the plan has none.</summary>
+    PlanLines? Describe(RestorePlan plan) => null;
+
     /// <summary>Its sections of a report, as lines for people.</summary>
     IEnumerable<ReportLines> Describe(RestoreReport report);
 }
@@ -96,3 +125,14 @@ public sealed record ProvenItems(IReadOnlyList<ProofRow> Rows, IReadOnlyList<Fin
 
 /// <param name="Lines">Each a label and a value.</param>
 public sealed record ReportLines(string Part, IEnumerable<(string Name, string Value)> Lines);
+
+/// <param name="Lines">Each a label and a value.</param>
+/// <param name="CapturedAt">Of its data; null if that is unknown.</param>
+public sealed record PlanLines(
+    IEnumerable<(string Name, string Value)> Lines,
+    DateTimeOffset? CapturedAt = null,
+    PlanTable? Table = null
+);
+
+/// <param name="Columns">A title that begins with <c>&gt;</c> is right-aligned.</param>
+public sealed record PlanTable(string Heading, string[] Columns, IEnumerable<string[]> Rows);

@@ -9,6 +9,8 @@ public static class RestoreParts
     public const string MySql = "mysql";
     public const string Objects = "objects";
 
+    public const string Volumes = "volumes";
+
     /// <summary>The other services on the hosts.</summary>
     public const string Services = "services";
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Dr.Application.Configuration;
 using Dr.Infrastructure.CommandLine;
 using Dr.Recovery;
 using Dr.Restore.Views;
@@ -25,7 +26,7 @@ internal sealed class Consent
         invocation.Value(_yes)
             ? Task.CompletedTask
             : invocation.ConfirmAsync(
-                console => PlanText.WriteConsequences(console, plan),
+                console => PlanText.WriteConsequences(console, plan, SourceModules.Of(invocation.ProgramEnvironment)),
                 $"{plan.Inventory.Cluster}",
                 cancellationToken
             );

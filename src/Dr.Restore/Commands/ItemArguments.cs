@@ -26,7 +26,7 @@ internal sealed class ItemArguments
         };
         _what.CompletionSources.Add([
             "namespace/",
-            .. SourceModules.SourceNames(environment).Intersect([RestoreParts.MySql]).Select(part => $"{part}:"),
+            .. SourceModules.PartsOf(environment).WithHistory.Select(part => $"{part}:"),
         ]);
         command.Arguments.Add(_what);
         command.Options.Add(_namespace);

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
+using Dr.Modules.Sources;
 using Dr.Recovery;
 using Dr.Restore.Views;
 using Spectre.Console;
@@ -73,11 +74,16 @@ internal sealed class PlanCommand : DrCommand
                 .Restoring(progress, inPlace: invocation.Value(_inPlace), isRehearsal: invocation.Value(_rehearsal))
                 .PlanAsync(inventory, source, only, cancellationToken)
         );
-        invocation.Write(plan, console => Show(console, plan, invocation.Value(_diagram)));
+        invocation.Write(plan, console => Show(console, plan, composition.Modules, invocation.Value(_diagram)));
         return null;
     }
 
-    private static void Show(IAnsiConsole console, RestorePlan plan, bool isDiagram)
+    private static void Show(
+        IAnsiConsole console,
+        RestorePlan plan,
+        IReadOnlyList<ISourceModule> modules,
+        bool isDiagram
+    )
     {
         if (isDiagram)
         {
@@ -86,6 +92,6 @@ internal sealed class PlanCommand : DrCommand
             return;
         }
 
-        PlanText.Write(console, plan);
+        PlanText.Write(console, plan, modules);
     }
 }

@@ -7,11 +7,11 @@ using Dr.History.Changes;
 using Dr.History.Undo;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Restore.Views;
 using Dr.Segments;
 using Dr.Sources.Kubernetes.Model;
-using Dr.Sources.Volumes.Format;
 
 namespace Dr.Restore.Commands;
 
@@ -147,17 +147,17 @@ internal sealed class RestoreCommand : DrCommand
             items.Any(item => item.Part != RestoreParts.MySql) || (moment, invocation.Value(_from)) is (null, null)
                 ? await Points.HistoryOfAsync(invocation, points, cancellationToken)
                 : null;
-        var request = await ReadRequestAsync(invocation, items, history, cancellationToken);
-        // A request that cannot work is refused before the store is searched.
-        request.ToInventory(cluster);
+        var request = await ReadRequestAsync(invocation, cluster, items, history, cancellationToken);
         using var composition = new RestoreComposition(invocation);
+        // A request that cannot work is refused before the store is searched.
+        request.ToInventory(cluster.Name, composition.Modules);
         (request, var source) = await new RequestResolution(invocation, composition, cluster, history)
         {
             From = invocation.Value(_from),
             Moment = moment,
             BeforeDeletion = invocation.Value(_beforeDeletion),
         }.ResolveAsync(request, cancellationToken);
-        var inventory = request.ToInventory(cluster);
+        var inventory = request.ToInventory(cluster.Name, composition.Modules);
         // Without volumes in the point, the plan names the claims that get no files.
         var only = request
             .Parts.Where(part => source.Holds.Contains(part) || request.Items.Any(item => item.Part == part))
@@ -167,7 +167,7 @@ internal sealed class RestoreCommand : DrCommand
         );
         if (invocation.Value(_dryRun))
         {
-            invocation.Write(plan, console => PlanText.Write(console, plan));
+            invocation.Write(plan, console => PlanText.Write(console, plan, composition.Modules));
             return null;
         }
 
@@ -194,6 +194,7 @@ internal sealed class RestoreCommand : DrCommand
 
     private async Task<TargetedRequest> ReadRequestAsync(
         Invocation invocation,
+        ClusterOptions cluster,
         IReadOnlyList<ItemPath> items,
         StoredHistory? history,
         CancellationToken cancellationToken
@@ -203,7 +204,7 @@ internal sealed class RestoreCommand : DrCommand
         items =
         [
             .. items.Select(item =>
-                item is { Part: VolumesFacts.Source, Name.Length: > 0 }
+                item is { Part: RestoreParts.Volumes, Name.Length: > 0 }
                     ? new(RestoreParts.Objects, $"{CoreTypes.Claims.Kind}/{item.Name}")
                 : item is { Part: RestoreParts.MySql, Name: [.. var schema, '.', '*'] } ? item with { Name = schema }
                 : item
@@ -223,15 +224,15 @@ internal sealed class RestoreCommand : DrCommand
             items = [.. items.Select(item => _what.Complete(invocation, item, target.Namespace, history!.Types))];
         }
 
-        return new TargetedRequest(items)
+        var options = new ItemRequest(items.ToLookup(item => item.Part, item => item.Name), cluster.Sources)
         {
             Target = target,
             As = invocation.Value(_as),
             Overwrite = invocation.Value(_overwrite),
             Wait = invocation.Value(_wait) ?? TimeSpan.FromMinutes(5),
-            WithFiles = !invocation.Value(_noFiles),
             StorageClasses = TargetedRequest.ParseStorageClasses(invocation.Value(_storageClasses) ?? []),
             DatabaseAccount = invocation.Value(_user) is { } user ? (user, invocation.PathOf(_password)) : null,
         };
+        return new(options) { WithFiles = !invocation.Value(_noFiles) };
     }
 }

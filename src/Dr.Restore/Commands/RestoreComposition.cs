@@ -6,6 +6,7 @@ using Dr.Errors;
 using Dr.History.Decoding;
 using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Restores;
+using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Restore.Views;
@@ -26,6 +27,8 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
 
     private readonly InputFile _input = new(() => Path.Combine(StateFolderPath(invocation), "unpacked"));
     private PointSandbox? _sandbox;
+
+    public IReadOnlyList<ISourceModule> Modules => SourceModules.Of(invocation.ProgramEnvironment);
 
     /// <summary>Whether a plan is only shown, and never run.</summary>
     public bool IsPreview { get; init; }
@@ -53,7 +56,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
                 IsRehearsal = isRehearsal,
                 IsTargeted = isTargeted,
             },
-            SourceModules.Of(invocation.ProgramEnvironment)
+            Modules
         );
 
     /// <summary>Runs the restore, prints the report, and returns its outcome.</summary>
@@ -62,10 +65,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         var report = await _input.KeepDuringAsync(() =>
             invocation.WithProgressAsync(progress => restore(Restoring(progress)))
         );
-        invocation.Write(
-            report,
-            console => RestoreText.Write(console, report, SourceModules.Of(invocation.ProgramEnvironment))
-        );
+        invocation.Write(report, console => RestoreText.Write(console, report, Modules));
         return report.Outcome;
     }
 

@@ -4,6 +4,7 @@ using Dr.Application.Tools;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
+using Dr.Modules.Sources;
 using Dr.Setup.Tools;
 using Spectre.Console;
 

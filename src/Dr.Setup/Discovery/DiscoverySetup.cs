@@ -6,6 +6,7 @@ using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Files;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Sources;
 using Dr.Pipelines.Age;
 using Dr.Recovery;
 using Dr.Runs;

@@ -3,6 +3,7 @@ using System.Globalization;
 using Dr.Application.Tools;
 using Dr.Infrastructure.Hosts;
 using Dr.Modules.Sandboxes;
+using Dr.Modules.Topology;
 
 namespace Dr.Setup.Tools;
 

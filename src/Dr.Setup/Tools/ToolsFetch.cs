@@ -7,8 +7,10 @@ using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Hosts;
 using Dr.Modules.Sandboxes;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Runs;
+using Dr.Sources.Etcd;
 using Dr.Sources.Etcd.Capture;
 using Dr.Sources.Kubeadm.Capture;
 using Dr.Sources.Kubernetes.Capture;
@@ -134,8 +136,7 @@ public sealed class ToolsFetch(DrConfiguration configuration, ClusterOptions clu
         if (
             tools.Find(tool => tool.Name == Tool.Etcd) is { } etcd
             && !tools.Exists(tool =>
-                tool.Name == Tool.Etcdutl
-                || (tool.Name == Tool.Etcdctl && RequiredPrograms.EtcdctlRestores(etcd.Version))
+                tool.Name == Tool.Etcdutl || (tool.Name == Tool.Etcdctl && EtcdModule.EtcdctlRestores(etcd.Version))
             )
             && new ServerPrograms(environment.Variable("PATH")).Find(null, Tool.Etcdutl) is { } own
         )

@@ -28,6 +28,8 @@ public sealed record KeyCaptureOptions : IConfiguredSource
 
     public string Name => KeyFacts.SourceName;
 
+    public bool HasData => Bundles.Count > 0;
+
     public IReadOnlyList<Recipient> KeyRecipients => Recipients;
 
     IEnumerable<(string Name, SshAccess Ssh)> IConfiguredSource.HostLogins =>

@@ -1,4 +1,5 @@
 using Dr.Infrastructure.Hosts;
+using Dr.Modules.Topology;
 using Dr.Sources.Machines.Planning;
 
 namespace Dr.Sources.Machines.Services;

@@ -1,4 +1,5 @@
 using Dr.Manifests;
+using Dr.Modules.Topology;
 
 namespace Dr.Sources.Volumes.Format;
 
@@ -7,7 +8,7 @@ namespace Dr.Sources.Volumes.Format;
 /// <param name="NotProtected">How many volumes are of a type that Dr cannot copy, and are not acknowledged.</param>
 public sealed record VolumesFacts(IReadOnlyList<VolumeSnapshot> Snapshots, int NotProtected, string? PasswordId = null)
 {
-    public const string Source = "volumes";
+    public const string Source = RestoreParts.Volumes;
 
     /// <summary>The password of the restic repository, as one line.</summary>
     public static ArtifactName PasswordArtifact { get; } = ArtifactName.Parse("volumes/password");

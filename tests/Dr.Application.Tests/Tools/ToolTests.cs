@@ -6,6 +6,8 @@ using Dr.Application.Tools;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Sandboxes;
+using Dr.Modules.Sources;
+using Dr.Modules.Topology;
 using Dr.Setup.Keys;
 using Dr.Signing;
 using Dr.Stores;

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.Hosts;
+using Dr.Modules.Topology;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;

@@ -1,3 +1,5 @@
+using Dr.Modules.Topology;
+
 namespace Dr.EndToEnd.Tests.Twins;
 
 /// <summary>A command that a user should not have run.</summary>
