@@ -7,7 +7,6 @@ using Dr.Modules.Restores;
 using Dr.Modules.Sandboxes;
 using Dr.Recovery;
 using Dr.Runs;
-using Dr.Sources.Etcd.Recovery;
 
 namespace Dr.Application.Proving;
 
@@ -33,6 +32,7 @@ public sealed class SandboxRestore(Sandbox sandbox, ProgramEnvironment environme
         // This machine's speed is irrelevant to the point, and no cluster will run on it.
         var setup = new RestoreSetup(sandbox.PathOf("runs"), environment.Clock, environment.Random, progress)
         {
+            Kind = RestoreKind.Proof,
             ReadyWithin = s_ready,
             Accepted = Acceptance.Acceptable,
         };
@@ -56,21 +56,7 @@ public sealed class SandboxRestore(Sandbox sandbox, ProgramEnvironment environme
         [
             .. findings
                 .Where(finding => !s_ofTheSandbox.Contains(finding.Code))
-                .Where(finding => finding.Code != Codes.Mysql.DefinitionDiffers || !changed.Contains(finding.Subject))
-                .Select(InSandbox),
+                .Where(finding => finding.Code != Codes.Mysql.DefinitionDiffers || !changed.Contains(finding.Subject)),
         ];
-    }
-
-    /// <summary>Replaces hints that do not apply to a proof, whose run is deleted and whose etcd is local. Pure.</summary>
-    internal static Finding InSandbox(Finding finding)
-    {
-        const string Resume = "`dr-restore resume";
-        var resume = finding.Hint.Contains($"run {Resume}", StringComparison.Ordinal) ? $"run {Resume}" : Resume;
-        var at = finding.Hint.IndexOf(resume, StringComparison.Ordinal);
-        var hint =
-            finding.Code == Codes.Etcd.V2Lost ? SandboxMembers.V2Hint
-            : at >= 0 ? $"{finding.Hint[..at]}prove the point again"
-            : finding.Hint;
-        return finding with { Hint = hint };
     }
 }

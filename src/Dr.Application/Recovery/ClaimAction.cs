@@ -97,7 +97,7 @@ internal sealed class ClaimAction(HostSet hosts, TimeProvider clock) : IStepActi
     {
         var wasOurs = context.HadEnded(context.Step.Id);
         var isReleasing = context.Earlier.Any(entry => entry.Step is EtcdSteps.Release or HostSteps.Release);
-        if (isReleasing || !(wasOurs || (context.Plan.InPlace && context.Earlier.Count > 0)))
+        if (isReleasing || !(wasOurs || (context.Plan.Kind.StopsOldCluster && context.Earlier.Count > 0)))
         {
             return;
         }

@@ -46,7 +46,7 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
             source is null ? Catalog.Names : Catalog.HeldBy(source),
             inventory,
             only,
-            setup.InPlace
+            setup.Kind.StopsOldCluster
         );
         inventory = await AuthorizeAsync(inventory, source, names, cancellationToken);
         var report = PreflightReport.Join(
@@ -64,7 +64,7 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
         }
 
         report = AllParts.Aggregate(report, (joined, part) => part.AddDefaults(joined));
-        return setup.IsRehearsal ? await RehearsedAsync(report, inventory, source, cancellationToken) : report;
+        return setup.Kind.IsIsolated ? await RehearsedAsync(report, inventory, source, cancellationToken) : report;
     }
 
     /// <summary>Computes what a run would do, from the source's facts and what is found on the machines. Changes nothing.</summary>
@@ -83,7 +83,7 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
             Catalog.HeldBy(source),
             inventory,
             only,
-            setup.InPlace
+            setup.Kind.StopsOldCluster
         );
         var plan = Begin(source.Origin, await AuthorizeAsync(inventory, source, names, cancellationToken));
         var parts = await OpenAsync(names, plan.Inventory, source, cancellationToken);
@@ -98,7 +98,7 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
                 .. MomentDecisions.Of(source, names, Modules),
                 .. MomentDecisions.Unverified(source),
                 .. Parts(names).SelectMany(part => part.Decide(plan)),
-                .. setup.IsTargeted ? [] : left,
+                .. setup.Kind.ExplainsOmissions ? left : [],
                 .. OfAnother(source, inventory),
                 .. Decision.OfCapture(source.Findings),
             ],
@@ -178,8 +178,7 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
             RestorePlan.Begin(RunId.New(setup.Clock, setup.Random), origin, inventory, setup.Clock.GetUtcNow()) with
             {
                 Accepted = setup.Accepted,
-                InPlace = setup.InPlace,
-                IsRehearsal = setup.IsRehearsal,
+                Kind = setup.Kind,
                 Machine = HostClaim.Here,
             },
             (plan, part) => part.AddDefaults(plan)

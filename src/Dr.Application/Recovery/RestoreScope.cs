@@ -26,7 +26,7 @@ public sealed record RestoreScope(Inventory Inventory, IReadOnlyList<string> Par
     /// <param name="held">What the point or the file holds.</param>
     /// <param name="inventory">All available targets.</param>
     /// <param name="only">What was asked for; empty: everything.</param>
-    /// <param name="inPlace">See <see cref="RestorePlan.InPlace"/>.</param>
+    /// <param name="inPlace">See <see cref="RestoreKind.StopsOldCluster"/>.</param>
     /// <exception cref="DrException">As <see cref="PartChoice.Choose"/>.</exception>
     public static RestoreScope Of(
         PartCatalog catalog,

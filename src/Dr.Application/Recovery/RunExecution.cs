@@ -50,7 +50,7 @@ internal sealed class RunExecution(RestorePlan plan, RunFolder folder, RestoreSe
         await copies.RemoveAsync(CancellationToken.None);
         var hosts = HostSet.Of(plan.Inventory, setup.Clock);
         await HostReleaseAction.ReleaseAsync(
-            plan.Run,
+            plan,
             plan.Hosts,
             async entry =>
             {

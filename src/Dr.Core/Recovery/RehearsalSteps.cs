@@ -6,7 +6,7 @@ public static class RehearsalSteps
     public const string Preflight = "rehearsal/preflight";
 
     public static RestorePlan Apply(RestorePlan plan) =>
-        plan.IsRehearsal
+        plan.Kind.IsIsolated
             ? plan with
             {
                 Steps =

@@ -30,16 +30,8 @@ public sealed record RestorePlan : Sectioned
     /// <summary>Preflight findings that the operator has accepted.</summary>
     public IReadOnlyList<string> Accepted { get; init; } = [];
 
-    /// <summary>
-    /// The old cluster is on the same machines: its members are stopped and their data is moved aside.
-    /// Without this a machine that holds data, or an old member that answers, is refused.
-    /// </summary>
-    public bool InPlace { get; init; }
-
-    /// <summary>
-    /// The real cluster is running and must not be touched: no machine of this plan may reach it, and its members need not be stopped.
-    /// </summary>
-    public bool IsRehearsal { get; init; }
+    [JsonIgnore]
+    public RestoreKind Kind { get; init; } = RestoreKind.Rebuild;
 
     /// <summary>The request, resolved into items. Empty in a plan of an earlier release.</summary>
     public IReadOnlyList<RestoreItem> Items { get; init; } = [];
@@ -70,6 +62,26 @@ public sealed record RestorePlan : Sectioned
                 .Select(step => step.Part)
                 .Distinct(),
         ];
+
+    // The stored form of the kind, which is all that a resume needs of it.
+    [JsonInclude]
+    private bool InPlace
+    {
+        get => Kind.StopsOldCluster;
+        init => Kind = RestoreKind.Of(value, IsRehearsal);
+    }
+
+    [JsonInclude]
+    private bool IsRehearsal
+    {
+        get => Kind.IsIsolated;
+        init => Kind = RestoreKind.Of(InPlace, value);
+    }
+
+    /// <summary>The end of a hint: how to repeat a step after its cause is fixed.</summary>
+    /// <param name="effect">What a resume does, such as <c>verifies again</c>.</param>
+    public string HowToRepeat(string effect) =>
+        Kind.IsSandboxed ? "prove the point again" : $"`dr-restore resume {Run}` {effect}";
 
     /// <summary>A plan of no part yet; each part adds itself.</summary>
     public static RestorePlan Begin(RunId run, RestoreOrigin origin, Inventory inventory, DateTimeOffset now) =>

@@ -15,19 +15,19 @@ public sealed class HostReleaseAction(HostSet hosts) : IStepAction
 
     public Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken) =>
         ReleaseAsync(
-            context.Plan.Run,
+            context.Plan,
             context.Plan.Hosts,
             entry => new HostFiles(hosts[entry.Name]).RemoveAsync(HostSteps.ClaimFile(entry), cancellationToken)
         );
 
     /// <summary>A host that has died meanwhile keeps its claim. That does not affect what was restored on the others.</summary>
     public static async Task<StepOutcome> ReleaseAsync(
-        RunId run,
+        RestorePlan plan,
         IEnumerable<HostEntry> entries,
         Func<HostEntry, Task> release
     )
     {
-        var reported = await Task.WhenAll(entries.Select(entry => TryAsync(run, entry, release)));
+        var reported = await Task.WhenAll(entries.Select(entry => TryAsync(plan, entry, release)));
         var claimed = reported.OfType<Finding>().ToList();
         return StepOutcome.Of(
             claimed.Count == 0
@@ -38,7 +38,7 @@ public sealed class HostReleaseAction(HostSet hosts) : IStepAction
     }
 
     /// <returns>A finding, or null if the host was released.</returns>
-    private static async Task<Finding?> TryAsync(RunId run, HostEntry entry, Func<HostEntry, Task> release)
+    private static async Task<Finding?> TryAsync(RestorePlan plan, HostEntry entry, Func<HostEntry, Task> release)
     {
         try
         {
@@ -52,7 +52,7 @@ public sealed class HostReleaseAction(HostSet hosts) : IStepAction
                 Codes.Host.NotReleased,
                 entry.Name,
                 $"{entry.Name} is still claimed by this run: {exception.Message}",
-                $"once it can be reached, `dr-restore resume {run}` releases it"
+                $"once it can be reached, {plan.HowToRepeat("releases it")}"
             );
         }
     }

@@ -25,15 +25,11 @@ public sealed record RestoreSetup(
     /// <summary>The findings that the user has accepted, see <see cref="Dr.Modules.Measurements.Acceptance"/>.</summary>
     public IReadOnlyList<string> Accepted { get; init; } = [];
 
-    /// <summary>See <see cref="RestorePlan.IsRehearsal"/>.</summary>
-    public bool IsRehearsal { get; init; }
-
-    /// <summary>Whether the old cluster runs on the same machines and may be stopped, see <see cref="RestorePlan.InPlace"/>.</summary>
-    public bool InPlace { get; init; }
-
-    /// <summary>The user has named single items, so the plan need not explain why other parts are left out.</summary>
-    public bool IsTargeted { get; init; }
+    public RestoreKind Kind { get; init; } = RestoreKind.Rebuild;
 
     /// <summary>Set by the application, from the module that provides it.</summary>
     public IHostMeasurer? HostMeasurer { get; init; }
+
+    /// <summary>With the user's choices as a plan has recorded them. A resume has no options.</summary>
+    public RestoreSetup For(RestorePlan plan) => this with { Accepted = plan.Accepted, Kind = plan.Kind };
 }

@@ -106,7 +106,7 @@ internal sealed class DrillCommand : DrCommand
         using var composition = new RestoreComposition(invocation);
         var plan = await invocation.WithProgressAsync(progress =>
             composition
-                .Restoring(progress, invocation.Value(_accept), isRehearsal: true)
+                .Restoring(progress, RestoreKind.Rehearsal, invocation.Value(_accept))
                 .PlanAsync(inventory, source, [], cancellationToken)
         );
         await _consent.AskAsync(invocation, plan, cancellationToken);

@@ -42,14 +42,13 @@ internal sealed class OriginOptions
         _moment = new MomentOptions(command);
     }
 
-    /// <param name="inPlace">A snapshot file may then come from a survivor's disk, so it is compared with the store too.</param>
     /// <exception cref="DrException">None or several were given (<see cref="ErrorCode.Usage"/>), or the origin is unavailable.</exception>
     public async Task<RestoreSource> ReadAsync(
         Invocation invocation,
         RestoreComposition composition,
         Inventory inventory,
         IReadOnlyList<string> only,
-        bool inPlace,
+        RestoreKind kind,
         CancellationToken cancellationToken
     )
     {
@@ -62,7 +61,8 @@ internal sealed class OriginOptions
             return point with { Lacking = [.. point.Lacking, .. Uncaptured(invocation, point.Point, inventory)] };
         }
 
-        return source is RestoreSource.FromFile file && (inPlace || file.Old is not null)
+        // In place, a snapshot file may come from a survivor's disk, so it is compared with the store too.
+        return source is RestoreSource.FromFile file && (kind.StopsOldCluster || file.Old is not null)
             ? file with
             {
                 Stored = await composition.FindStoredRevisionsAsync(

@@ -58,21 +58,13 @@ internal sealed class PlanCommand : DrCommand
             invocation,
             InventoryFile.Read(invocation.PathOf(_inventory)!, SourceModules.Of(invocation.ProgramEnvironment))
         );
+        var kind = RestoreKind.Of(invocation.Value(_inPlace), invocation.Value(_rehearsal));
         using var composition = new RestoreComposition(invocation) { IsPreview = true };
         var source = invocation.Value(_replace) is { Count: > 0 } members
             ? _origin.Replacing(invocation, members)
-            : await _origin.ReadAsync(
-                invocation,
-                composition,
-                inventory,
-                only,
-                invocation.Value(_inPlace),
-                cancellationToken
-            );
+            : await _origin.ReadAsync(invocation, composition, inventory, only, kind, cancellationToken);
         var plan = await invocation.WithProgressAsync(progress =>
-            composition
-                .Restoring(progress, inPlace: invocation.Value(_inPlace), isRehearsal: invocation.Value(_rehearsal))
-                .PlanAsync(inventory, source, only, cancellationToken)
+            composition.Restoring(progress, kind).PlanAsync(inventory, source, only, cancellationToken)
         );
         invocation.Write(plan, console => Show(console, plan, composition.Modules, invocation.Value(_diagram)));
         return null;

@@ -3,6 +3,7 @@ using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Measurements;
+using Dr.Recovery;
 using Dr.Restore.Views;
 
 namespace Dr.Restore.Commands;
@@ -56,6 +57,7 @@ internal sealed class PreflightCommand : DrCommand
             SourceModules.Of(invocation.ProgramEnvironment)
         );
         Acceptance.RequireKnownHosts(invocation.Value(_accept) ?? [], inventory.Hosts);
+        var kind = RestoreKind.Of(invocation.Value(_inPlace), invocation.Value(_rehearsal));
         using var composition = new RestoreComposition(invocation);
         var source = invocation.Value(_point) is { } point
             ? await composition.SourceAsync(
@@ -70,12 +72,7 @@ internal sealed class PreflightCommand : DrCommand
             : null;
         var report = await invocation.WithProgressAsync(progress =>
             composition
-                .Restoring(
-                    progress,
-                    invocation.Value(_accept),
-                    invocation.Value(_inPlace),
-                    invocation.Value(_rehearsal)
-                )
+                .Restoring(progress, kind, invocation.Value(_accept))
                 .PreflightAsync(inventory, source, invocation.Value(_only) ?? [], cancellationToken)
         );
         invocation.Write(report, console => PreflightText.Write(console, report));

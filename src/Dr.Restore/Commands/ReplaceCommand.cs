@@ -4,6 +4,7 @@ using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Measurements;
 using Dr.Modules.Restores;
+using Dr.Recovery;
 
 namespace Dr.Restore.Commands;
 
@@ -52,7 +53,11 @@ internal sealed class ReplaceCommand : DrCommand
         var source = new RestoreSource.FromMembers(invocation.Required(_members));
         var plan = await invocation.WithProgressAsync(progress =>
             composition
-                .Restoring(progress, invocation.Value(_accept), invocation.Value(_inPlace))
+                .Restoring(
+                    progress,
+                    RestoreKind.Of(invocation.Value(_inPlace), rehearsal: false),
+                    invocation.Value(_accept)
+                )
                 .PlanAsync(inventory, source, [], cancellationToken)
         );
         await _consent.AskAsync(invocation, plan, cancellationToken);

@@ -9,6 +9,7 @@ using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;
+using Dr.Recovery;
 using Dr.Restore.Views;
 using Dr.Segments;
 using Dr.Sources.Kubernetes.Model;
@@ -163,7 +164,7 @@ internal sealed class RestoreCommand : DrCommand
             .Parts.Where(part => source.Holds.Contains(part) || request.Items.Any(item => item.Part == part))
             .ToList();
         var plan = await invocation.WithProgressAsync(progress =>
-            composition.Restoring(progress, isTargeted: true).PlanAsync(inventory, source, only, cancellationToken)
+            composition.Restoring(progress, RestoreKind.Items).PlanAsync(inventory, source, only, cancellationToken)
         );
         if (invocation.Value(_dryRun))
         {

@@ -34,14 +34,10 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
     public bool IsPreview { get; init; }
 
     /// <param name="accepted">Preflight findings that must not block the restore.</param>
-    /// <param name="inPlace">Whether the old cluster on these machines may be stopped.</param>
-    /// <param name="isRehearsal">Whether the real cluster is still running.</param>
     public ClusterRestore Restoring(
         IProgress<RunEvent> progress,
-        IReadOnlyList<string>? accepted = null,
-        bool inPlace = false,
-        bool isRehearsal = false,
-        bool isTargeted = false
+        RestoreKind? kind = null,
+        IReadOnlyList<string>? accepted = null
     ) =>
         new(
             new RestoreSetup(
@@ -52,9 +48,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
             )
             {
                 Accepted = accepted ?? [],
-                InPlace = inPlace,
-                IsRehearsal = isRehearsal,
-                IsTargeted = isTargeted,
+                Kind = kind ?? RestoreKind.Rebuild,
             },
             Modules
         );

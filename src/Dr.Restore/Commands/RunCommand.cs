@@ -3,6 +3,7 @@ using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Measurements;
+using Dr.Recovery;
 
 namespace Dr.Restore.Commands;
 
@@ -74,23 +75,12 @@ internal sealed class RunCommand : DrCommand
             InventoryFile.Read(invocation.PathOf(_inventory)!, SourceModules.Of(invocation.ProgramEnvironment))
         );
         Acceptance.RequireKnownHosts(invocation.Value(_accept) ?? [], inventory.Hosts);
+        var kind = RestoreKind.Of(invocation.Value(_inPlace), invocation.Value(_rehearsal));
         using var composition = new RestoreComposition(invocation);
-        var source = await _origin.ReadAsync(
-            invocation,
-            composition,
-            inventory,
-            only,
-            invocation.Value(_inPlace),
-            cancellationToken
-        );
+        var source = await _origin.ReadAsync(invocation, composition, inventory, only, kind, cancellationToken);
         var plan = await invocation.WithProgressAsync(progress =>
             composition
-                .Restoring(
-                    progress,
-                    invocation.Value(_accept),
-                    invocation.Value(_inPlace),
-                    invocation.Value(_rehearsal)
-                )
+                .Restoring(progress, kind, invocation.Value(_accept))
                 .PlanAsync(inventory, source, only, cancellationToken)
         );
         await _consent.AskAsync(invocation, plan, cancellationToken);

@@ -32,7 +32,7 @@ public static class EtcdPlanner
             BumpDecision(canBump, bump, bumpWhy),
             new("quota", $"{HumanText.Capacity(quota)} ({Number(quota)} bytes)", quotaWhy),
             Sizes(source, inventory),
-            .. plan.InPlace ? [KeptBeside(plan)] : Array.Empty<Decision>(),
+            .. plan.Kind.StopsOldCluster ? [KeptBeside(plan)] : Array.Empty<Decision>(),
             Spread(plan.Inventory),
             .. v2 is null ? [] : new[] { v2.Value.Decision },
         ];

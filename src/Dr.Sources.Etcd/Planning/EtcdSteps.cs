@@ -111,7 +111,7 @@ public static class EtcdSteps
         ?? $"enable and start the old etcd again: `systemctl enable --now {inventory.RequiredEtcd.Unit}`";
 
     private static RestoreStep Silence(RestorePlan plan) =>
-        plan.InPlace
+        plan.Kind.StopsOldCluster
             ? new(
                 Fence,
                 "stop the old cluster and move its data aside",

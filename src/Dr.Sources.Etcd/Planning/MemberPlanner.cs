@@ -94,7 +94,7 @@ public static class MemberPlanner
             );
         }
 
-        if (running.Answering.Count > 0 && !plan.InPlace)
+        if (running.Answering.Count > 0 && !plan.Kind.StopsOldCluster)
         {
             throw new DrException(
                 ErrorCode.Failed,

@@ -7,14 +7,14 @@ using Google.Protobuf;
 namespace Dr.Sources.Etcd.Recovery;
 
 /// <summary>Writes one key through one member, reads it back from every member's own store, removes it.</summary>
-internal sealed class CanaryWrite(RunId run, IReadOnlyList<RestoredMember> healthy, TimeProvider clock)
+internal sealed class CanaryWrite(RestorePlan plan, IReadOnlyList<RestoredMember> healthy, TimeProvider clock)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
 
     // Outside /registry, so that no API server sees it.
-    private readonly ByteString _key = ByteString.CopyFromUtf8($"dr/canary/{run}");
-    private readonly ByteString _value = ByteString.CopyFromUtf8($"{run}");
+    private readonly ByteString _key = ByteString.CopyFromUtf8($"dr/canary/{plan.Run}");
+    private readonly ByteString _value = ByteString.CopyFromUtf8($"{plan.Run}");
 
     public async Task RunAsync(
         IReadOnlyList<string> alarms,
@@ -30,7 +30,7 @@ internal sealed class CanaryWrite(RunId run, IReadOnlyList<RestoredMember> healt
                     Codes.Etcd.CanarySkipped,
                     "etcd",
                     "the test write was skipped: the NOSPACE alarm blocks all writes",
-                    $"disarm the alarm, then `dr-restore resume {run}` verifies again"
+                    $"disarm the alarm, then {plan.HowToRepeat("verifies again")}"
                 )
             );
             return;

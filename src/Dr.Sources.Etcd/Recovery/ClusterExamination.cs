@@ -39,7 +39,7 @@ internal sealed class ClusterExamination(
         await Task.WhenAll(hash, keys);
         var alarms = await TryAsync(Codes.Etcd.AlarmsUnknown, () => AlarmsAsync(cancellationToken));
         await TryAsync(Codes.Etcd.AuthUnknown, () => AuthAsync(cancellationToken));
-        await new CanaryWrite(plan.Run, healthy, clock).RunAsync(alarms ?? [], findings, cancellationToken);
+        await new CanaryWrite(plan, healthy, clock).RunAsync(alarms ?? [], findings, cancellationToken);
         await new OldWatch(plan, expected, healthy[0], clock).RunAsync(findings, cancellationToken);
         return new EtcdObservation(
             plan.Inventory.RequiredEtcd.Members.Count,

@@ -36,13 +36,15 @@ internal sealed class EtcdPreflight(HostSet hosts, RestoreSetup setup, RestoreSo
         );
         var findings = machines
             .Findings.Concat(surveys.SelectMany(survey => survey.Failures))
-            .Concat(PreflightRules.Evaluate(inventory, source, surveys, setup.InPlace));
+            .Concat(PreflightRules.Evaluate(inventory, source, surveys, setup.Kind.StopsOldCluster));
         if (source is not null)
         {
             findings = findings
                 .Concat(CheckRunFolderSpace(runFolder, source))
                 // The real members keep running during a rehearsal.
-                .Concat(setup.IsRehearsal ? [] : await OldMembersAsync(inventory, source, surveys, cancellationToken));
+                .Concat(
+                    setup.Kind.IsIsolated ? [] : await OldMembersAsync(inventory, source, surveys, cancellationToken)
+                );
         }
 
         return new PreflightReport(Acceptance.Apply([.. findings], setup.Accepted))
@@ -61,7 +63,7 @@ internal sealed class EtcdPreflight(HostSet hosts, RestoreSetup setup, RestoreSo
     {
         // The fence is about to stop these, and checks all members again afterwards.
         var toBeStopped = surveys
-            .Where(survey => setup.InPlace && survey.Service != ServiceState.Stopped)
+            .Where(survey => setup.Kind.StopsOldCluster && survey.Service != ServiceState.Stopped)
             .Select(survey => survey.Member.ClientUrl);
         return new OldMembers(inventory.RequiredEtcd, source, setup.Clock).FindAsync(
             [.. toBeStopped],

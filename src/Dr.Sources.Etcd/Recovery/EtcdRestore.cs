@@ -35,7 +35,7 @@ internal sealed class EtcdRestore(RestoreSetup setup) : IRestorePart
         RestoreSource? source,
         CancellationToken cancellationToken
     ) =>
-        new InstalledMembers(setup.InPlace, setup.Clock).ResolveAsync(
+        new InstalledMembers(setup.Kind.StopsOldCluster, setup.Clock).ResolveAsync(
             inventory,
             source is RestoreSource.FromPoint point
                 ? Facts(point).Members
@@ -70,7 +70,7 @@ internal sealed class EtcdRestore(RestoreSetup setup) : IRestorePart
         var (facts, etcd) = (Facts(source, cancellationToken), plan.Inventory.RequiredEtcd);
         var hosts = HostSet.Of(plan.Inventory, setup.Clock);
         // A rehearsal must not contact the real members, and has no clients.
-        var seen = plan.IsRehearsal
+        var seen = plan.Kind.IsIsolated
             ? Task.FromResult<long?>(null)
             : new SeenRevision(setup).FindAsync(plan.Inventory, facts, cancellationToken);
         var tools = await Task.WhenAll(
@@ -108,20 +108,7 @@ internal sealed class EtcdRestore(RestoreSetup setup) : IRestorePart
         var stage = new StageAction(hosts, source);
         return
         [
-            new PreflightAction(
-                hosts,
-                new EtcdPreflight(
-                    hosts,
-                    setup with
-                    {
-                        Accepted = plan.Accepted,
-                        InPlace = plan.InPlace,
-                        IsRehearsal = plan.IsRehearsal,
-                    },
-                    source
-                ),
-                setup.Clock
-            ),
+            new PreflightAction(hosts, new EtcdPreflight(hosts, setup.For(plan), source), setup.Clock),
             new FenceAction(hosts, setup.Clock),
             stage,
             new InspectAction(),

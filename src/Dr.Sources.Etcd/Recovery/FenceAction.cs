@@ -29,7 +29,7 @@ internal sealed class FenceAction(HostSet hosts, TimeProvider clock) : IStepActi
         }
 
         var plan = context.Plan;
-        if (plan is { IsFromSurvivors: true, IsRehearsal: false })
+        if (plan is { IsFromSurvivors: true, Kind.IsIsolated: false })
         {
             await ReturnedQuorum.RefuseAsync(plan, clock, cancellationToken);
         }
@@ -37,8 +37,8 @@ internal sealed class FenceAction(HostSet hosts, TimeProvider clock) : IStepActi
         var members = plan.Inventory.RequiredEtcd.Members;
         await Task.WhenAll(members.Select(member => StopAsync(plan, member, cancellationToken)));
         var findings = await RefuseOldAsync(context, cancellationToken);
-        var kept = plan.InPlace ? await KeepBesideAsync(plan, cancellationToken) : [];
-        var words = plan.IsRehearsal ? "a rehearsal: the real members may answer" : "no old member answers";
+        var kept = plan.Kind.StopsOldCluster ? await KeepBesideAsync(plan, cancellationToken) : [];
+        var words = plan.Kind.IsIsolated ? "a rehearsal: the real members may answer" : "no old member answers";
         return StepOutcome.Of(words, [.. findings, .. kept]);
     }
 
@@ -48,7 +48,7 @@ internal sealed class FenceAction(HostSet hosts, TimeProvider clock) : IStepActi
         var runner = EtcdServiceDefinition.RunnerOn(host, plan.Inventory);
         // The preflight found no etcd. Without --in-place, the user has not agreed to stop one that was started since.
         if (
-            !plan.InPlace
+            !plan.Kind.StopsOldCluster
             && await runner.StateAsync(service, cancellationToken) != ServiceState.Stopped
             && !await RestoredData.AreInPlaceAsync(new HostFiles(host), member, plan.Run, cancellationToken)
         )
@@ -66,7 +66,7 @@ internal sealed class FenceAction(HostSet hosts, TimeProvider clock) : IStepActi
     private async Task<IReadOnlyList<Finding>> RefuseOldAsync(StepContext context, CancellationToken cancellationToken)
     {
         var (plan, etcd) = (context.Plan, context.Plan.Inventory.RequiredEtcd);
-        if (plan.IsRehearsal)
+        if (plan.Kind.IsIsolated)
         {
             return [];
         }

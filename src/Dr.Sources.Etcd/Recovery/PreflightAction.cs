@@ -26,7 +26,7 @@ internal sealed class PreflightAction(HostSet hosts, EtcdPreflight preflight, Ti
         report.RefuseCritical();
         var old = new OldMembers(plan.Inventory.RequiredEtcd, plan.RequiredEtcd.Source, clock);
         // Recorded for the fence, which may find no member left to query when the run is resumed.
-        var detours = plan is { InPlace: true, IsRehearsal: false }
+        var detours = plan.Kind is { StopsOldCluster: true, IsIsolated: false }
             ? await old.FindDetoursAsync(cancellationToken)
             : new Detours([]);
         var slowest = report.Hosts.Max(host => host.SyncP99);

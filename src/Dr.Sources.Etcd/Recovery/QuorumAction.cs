@@ -25,7 +25,7 @@ internal sealed class QuorumAction(HostSet hosts, RestoreSetup setup) : IStepAct
         using var cluster = new RestoredCluster(context.Plan.Inventory, hosts, setup.Clock);
         var within = ReadyWithin(setup, context.Plan);
         var healthy = await cluster.AwaitAsync(cluster.Quorum, within, cancellationToken);
-        await cluster.RequireQuorumAsync(healthy, context.Plan.Run, cancellationToken);
+        await cluster.RequireQuorumAsync(healthy, context.Plan, cancellationToken);
         return StepOutcome.Of($"{healthy.Count} of {cluster.Members.Count} members agree on a leader");
     }
 }

@@ -23,7 +23,7 @@ internal sealed class ReleaseAction(HostSet hosts) : IStepAction
         }
 
         return await HostReleaseAction.ReleaseAsync(
-            context.Plan.Run,
+            context.Plan,
             context.Plan.Inventory.Hosts,
             entry => ReleaseAsync(context.Plan, entry, staged, cancellationToken)
         );

@@ -63,18 +63,18 @@ internal sealed class RestoredCluster : IDisposable
     /// <exception cref="DrException">The healthy members are not a quorum, so the cluster's data cannot be verified.</exception>
     public async Task RequireQuorumAsync(
         IReadOnlyList<RestoredMember> healthy,
-        RunId run,
+        RestorePlan plan,
         CancellationToken cancellationToken
     )
     {
         if (healthy.Count < Quorum)
         {
-            var reasons = (await UnhealthyAsync(run, cancellationToken)).Select(finding => finding.Message);
+            var reasons = (await UnhealthyAsync(plan, cancellationToken)).Select(finding => finding.Message);
             throw new DrException(
                 ErrorCode.Failed,
                 $"only {healthy.Count} of {Members.Count} members are healthy, and {Quorum} are needed: {string.Join("; ", reasons)}",
                 Members.Any(member => member.RefusesPassword)
-                    ? $"put the password that was valid when the point was made into the inventory's password file, then `dr-restore resume {run}`"
+                    ? $"put the password that was valid when the point was made into the inventory's password file, then `dr-restore resume {plan.Run}`"
                     : "fix the errors in the members' logs"
             );
         }
@@ -99,7 +99,7 @@ internal sealed class RestoredCluster : IDisposable
     }
 
     /// <summary>A finding for each member that was not healthy when it was last asked.</summary>
-    public Task<Finding[]> UnhealthyAsync(RunId run, CancellationToken cancellationToken) =>
+    public Task<Finding[]> UnhealthyAsync(RestorePlan plan, CancellationToken cancellationToken) =>
         Task.WhenAll(
             Members
                 .Where(member => member.Trouble is not null)
@@ -109,7 +109,7 @@ internal sealed class RestoredCluster : IDisposable
                     member.Entry.Name,
                     $"{member.Entry.Name} on {member.Entry.Host} is not healthy: {member.Trouble} "
                         + $"(log: {await LastWordsAsync(member, cancellationToken)})",
-                    $"fix the errors in its log, then `dr-restore resume {run}` starts and verifies it again"
+                    $"fix the errors in its log, then {plan.HowToRepeat("starts and verifies it again")}"
                 ))
         );
 

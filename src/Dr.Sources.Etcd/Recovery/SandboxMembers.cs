@@ -16,10 +16,6 @@ public static class SandboxMembers
     public const string Hint =
         "run `dr-service tools fetch`; or install etcd with etcdutl on this machine (it need not run), or name its folder under clusters[].proof.binaries.etcd in dr.yaml";
 
-    /// <summary>The hint for a point with v2 keys, if the installed etcd is too new to serve them.</summary>
-    public const string V2Hint =
-        "name the folder of an etcd 3.5 under clusters[].proof.binaries.etcd in dr.yaml; or remove the cluster's v2 keys, if nothing uses them any more";
-
     private const int Count = 5;
 
     // Within etcd's default limits for one transaction.

@@ -39,7 +39,7 @@ internal sealed class SeenRevision(RestoreSetup setup)
             .Select(plan => Readable(() => plan.Etcd?.Source.Revision + plan.Etcd?.BumpRevision));
         return reported.Concat(started).Max() + BumpRule.WhenUnknown;
 
-        bool IsAbout(RestorePlan plan) => plan.Inventory.Cluster == inventory.Cluster && !plan.IsRehearsal;
+        bool IsAbout(RestorePlan plan) => plan.Inventory.Cluster == inventory.Cluster && !plan.Kind.IsIsolated;
     }
 
     private static long? Readable(Func<long?> read)

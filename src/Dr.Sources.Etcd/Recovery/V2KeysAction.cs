@@ -2,6 +2,7 @@ using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
+using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Etcd.Planning;
 
@@ -21,14 +22,14 @@ internal sealed class V2KeysAction(HostSet hosts, RestoreSetup setup, RestoreSou
     {
         if (!context.Plan.RequiredEtcd.ServesV2)
         {
-            return StepOutcome.Of("not written back", NotServed());
+            return StepOutcome.Of("not written back", NotServed(context.Plan));
         }
 
         var tree = await V2KeysSource.ReadAsync(source, cancellationToken);
         using var cluster = new RestoredCluster(context.Plan.Inventory, hosts, setup.Clock);
         var within = QuorumAction.ReadyWithin(setup, context.Plan);
         var members = await cluster.AwaitAsync(cluster.Quorum, within, cancellationToken);
-        await cluster.RequireQuorumAsync(members, context.Plan.Run, cancellationToken);
+        await cluster.RequireQuorumAsync(members, context.Plan, cancellationToken);
         var startedAt = setup.Clock.GetTimestamp();
         await new V2Store(members[0].Connection, s_timeout).WriteAsync(tree, cancellationToken);
         var findings = await Task.WhenAll(
@@ -72,12 +73,14 @@ internal sealed class V2KeysAction(HostSet hosts, RestoreSetup setup, RestoreSou
         }
     }
 
-    private static Finding NotServed() =>
+    private static Finding NotServed(RestorePlan plan) =>
         new(
             Severity.Warning,
             Codes.Etcd.V2Lost,
             "etcd",
             "the cluster kept keys in the v2 store, and the restored members do not serve it: flannel finds no network there",
-            "restore with etcd 3.4 or 3.5, or let flannel keep its networks elsewhere (`--kube-subnet-mgr`)"
+            !plan.Kind.IsSandboxed
+                ? "restore with etcd 3.4 or 3.5, or let flannel keep its networks elsewhere (`--kube-subnet-mgr`)"
+                : "name the folder of an etcd 3.5 under clusters[].proof.binaries.etcd in dr.yaml; or remove the cluster's v2 keys, if nothing uses them any more"
         );
 }

@@ -27,8 +27,8 @@ internal sealed class VerifyAction(HostSet hosts, RestoreSetup setup) : IStepAct
             QuorumAction.ReadyWithin(setup, plan),
             cancellationToken
         );
-        await cluster.RequireQuorumAsync(healthy, plan.Run, cancellationToken);
-        var findings = new List<Finding>(await cluster.UnhealthyAsync(plan.Run, cancellationToken));
+        await cluster.RequireQuorumAsync(healthy, plan, cancellationToken);
+        var findings = new List<Finding>(await cluster.UnhealthyAsync(plan, cancellationToken));
         var id = $"{(await healthy[0].Connection.GetStatusAsync(cancellationToken)).Header.ClusterId:x16}";
         var examination = new ClusterExamination(plan, expected, healthy, findings, setup.Clock)
         {

@@ -69,7 +69,7 @@ internal sealed class MemberReplacement(RestoreSetup setup) : IRestorePart
     public IReadOnlyList<IStepAction> Actions(RestorePlan plan, RestoreSource source)
     {
         var hosts = HostSet.Of(plan.Inventory, setup.Clock);
-        var preflight = new MemberPreflight(hosts, setup with { Accepted = plan.Accepted, InPlace = plan.InPlace });
+        var preflight = new MemberPreflight(hosts, setup.For(plan));
         return
         [
             new MemberPreflightAction(hosts, preflight, setup.Clock),

@@ -22,15 +22,15 @@ internal sealed class MemberVerifyAction(HostSet hosts, RestoreSetup setup) : IS
         var plan = context.Plan;
         using var cluster = new RestoredCluster(plan.Inventory, hosts, setup.Clock);
         var healthy = await cluster.AwaitAsync(cluster.Members.Count, setup.ReadyWithinFor(plan), cancellationToken);
-        await cluster.RequireQuorumAsync(healthy, plan.Run, cancellationToken);
-        var findings = new List<Finding>(await cluster.UnhealthyAsync(plan.Run, cancellationToken));
+        await cluster.RequireQuorumAsync(healthy, plan, cancellationToken);
+        var findings = new List<Finding>(await cluster.UnhealthyAsync(plan, cancellationToken));
         using var running = RunningMembers.Of(plan, setup.Clock);
         var survey = await running.SurveyAsync(cancellationToken);
         var (verdict, unhashed) = await running.CompareAsync(survey, cancellationToken);
         findings.AddRange(unhashed);
         findings.AddRange(Differing(survey, verdict));
         findings.AddRange(Strangers(plan, survey));
-        await new CanaryWrite(plan.Run, healthy, setup.Clock).RunAsync(Alarms(survey), findings, cancellationToken);
+        await new CanaryWrite(plan, healthy, setup.Clock).RunAsync(Alarms(survey), findings, cancellationToken);
         var leader = survey.Members.FirstOrDefault(member => member.Id == survey.LeaderId)?.Label;
         var agree = findings.Count == 0;
         var settings = await SettingsCheck.RunAsync(plan, healthy, hosts, cancellationToken);

@@ -44,7 +44,7 @@ public static class KubeadmSteps
                 PlanBarrier.Checked
             ),
             .. NodesOf(plan)
-                .Where(_ => plan.IsRehearsal)
+                .Where(_ => plan.Kind.IsIsolated)
                 .Select(host =>
                     RestoreStep
                         .On(
@@ -74,7 +74,7 @@ public static class KubeadmSteps
     private static IEnumerable<RestoreStep> ForExternalEtcd(RestorePlan plan) =>
         [
             .. from host in NodesOf(plan)
-            where IsControlPlane(host) && plan.InPlace
+            where IsControlPlane(host) && plan.Kind.StopsOldCluster
             select RestoreStep
                 .On(
                     host.Name,

@@ -15,9 +15,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
     // The version skew policy of Kubernetes: a kubelet may be three minor versions behind the API server, and never ahead.
     private const int KubeletSkew = 3;
 
-    public bool InPlace { get; init; }
-
-    public bool IsRehearsal { get; init; }
+    public RestoreKind Kind { get; init; } = RestoreKind.Rebuild;
 
     public bool RestoresSnapshot { get; init; }
 
@@ -56,7 +54,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
             return (
                 [
                     .. Programs(host, survey),
-                    .. IsRehearsal ? Isolation(host, survey) : [],
+                    .. Kind.IsIsolated ? Isolation(host, survey) : [],
                     .. session is null ? [] : Fit(host, survey, session.Material, session.Configuration.NodeOf(host)),
                     .. session is null ? [] : Endpoint(host, survey, session),
                 ],
@@ -87,7 +85,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
             );
         }
 
-        if (survey.IsJoined && KubeadmSteps.IsControlPlane(host) && !InPlace)
+        if (survey.IsJoined && KubeadmSteps.IsControlPlane(host) && !Kind.StopsOldCluster)
         {
             yield return Refusal(
                 Codes.Kubeadm.NodeInUse,
@@ -165,7 +163,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
     {
         var foreign = survey.EndpointAddresses.Except(inventory.Hosts.Select(host => host.Address)).ToList();
         // why: the kubelets of a rehearsal have valid certificates, and would register with the real cluster
-        var wrong = IsRehearsal
+        var wrong = Kind.IsIsolated
             ? foreign
             : [.. foreign.Where(address => opened.Material.Cluster.Nodes.Any(node => node.Address == address))];
         if (survey.EndpointAddresses.Count == 0 || wrong.Count > 0)
@@ -199,7 +197,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
         // `inventory` lists the real workers as survivors if the real control plane is down. --in-place must not take them.
         var isReal =
             !survey.IsInRehearsal && session?.Material.Cluster.Nodes.Any(node => node.Address == host.Address) == true;
-        if (survey.IsJoined && !KubeadmSteps.IsControlPlane(host) && (!InPlace || isReal))
+        if (survey.IsJoined && !KubeadmSteps.IsControlPlane(host) && (!Kind.StopsOldCluster || isReal))
         {
             yield return Refusal(
                 Codes.Kubeadm.NodeInUse,
@@ -212,7 +210,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
 
     // Cilium can route with eBPF, and Multus attaches pods to the machine's network directly.
     private IEnumerable<Finding> FirewallBypass() =>
-        from workload in IsRehearsal ? session?.Material.Cluster.ReadyWorkloads ?? [] : []
+        from workload in Kind.IsIsolated ? session?.Material.Cluster.ReadyWorkloads ?? [] : []
         where
             workload.Split('/') is ["DaemonSet", _, var name]
             && (name == "cilium" || name.Contains("multus", StringComparison.Ordinal))

@@ -24,8 +24,7 @@ internal sealed class KubeadmPreflightAction(KubeadmSession session) : IStepActi
         var preflight = new KubeadmPreflight(session.Hosts, plan.Inventory, session)
         {
             Accepted = plan.Accepted,
-            InPlace = plan.InPlace,
-            IsRehearsal = plan.IsRehearsal,
+            Kind = plan.Kind,
             RestoresSnapshot = plan.Origin.Replaced is null,
         };
         var (findings, joined) = await preflight.RunAsync(KubeadmSteps.NodesOf(plan), cancellationToken);

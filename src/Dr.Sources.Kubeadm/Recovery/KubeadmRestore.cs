@@ -46,8 +46,7 @@ internal sealed class KubeadmRestore(RestoreSetup setup) : IRestorePart
         var preflight = new KubeadmPreflight(HostSet.Of(inventory, setup.Clock), inventory, _session)
         {
             Accepted = setup.Accepted,
-            InPlace = setup.InPlace,
-            IsRehearsal = setup.IsRehearsal,
+            Kind = setup.Kind,
             RestoresSnapshot = replaced is null,
         };
         return new PreflightReport((await preflight.RunAsync([.. nodes], cancellationToken)).Findings);

@@ -70,7 +70,7 @@ internal sealed partial class ReconfigureAction(KubeadmSession session) : IStepA
         var added = planes
             .Except(session.Material.Cluster.Nodes.Where(node => node.IsControlPlane).Select(node => node.Address))
             .ToList();
-        if (added.Count > 0 && !plan.IsRehearsal)
+        if (added.Count > 0 && !plan.Kind.IsIsolated)
         {
             yield return new Finding(
                 Severity.Notice,

@@ -90,7 +90,7 @@ internal static class RehearsalFirewall
 
     /// <summary>Unless the run is a rehearsal, removes the firewall that an earlier one left on the machine.</summary>
     public static Task RemoveLeftoverAsync(IHost host, RestorePlan plan, CancellationToken cancellationToken) =>
-        plan.IsRehearsal
+        plan.Kind.IsIsolated
             ? Task.CompletedTask
             : host.RequireAsync(
                 "remove the firewall of a rehearsal",

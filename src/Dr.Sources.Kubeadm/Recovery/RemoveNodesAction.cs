@@ -91,7 +91,7 @@ internal sealed class RemoveNodesAction(KubeadmSession session) : IStepAction
         ClusterNode node,
         CancellationToken cancellationToken
     ) =>
-        !context.Plan.IsRehearsal
+        !context.Plan.Kind.IsIsolated
         && node.Address is { } address
         && session.Inventory.Hosts.All(host => host.Address != address)
         && (

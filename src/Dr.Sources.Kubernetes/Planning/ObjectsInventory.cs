@@ -25,7 +25,7 @@ public sealed record ObjectsInventory
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WithSecrets { get; init; }
 
-    /// <summary>Set by <c>restore</c>: only selected objects may change, and each claim gets its volume back if that is possible.</summary>
+    /// <summary>Set by <c>restore</c>. Decides its <see cref="Kind"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsTargeted { get; init; }
 
@@ -71,6 +71,8 @@ public sealed record ObjectsInventory
 
     /// <summary>For messages.</summary>
     public string Place => Kubeconfig is null ? "the cluster of this pod" : $"the cluster of {Kubeconfig}";
+
+    internal ObjectsKind Kind => IsTargeted ? ObjectsKind.Items : ObjectsKind.Whole;
 
     /// <summary>The hint that names only options of the command that was run.</summary>
     public string Hint(string ofRun, string ofRestore) => IsTargeted ? ofRestore : ofRun;

@@ -27,7 +27,7 @@ public static class ObjectsPlanner
                 $"restored as {pair.Value}",
                 "the original is not changed"
             )),
-            .. inventory.IsTargeted ? Targeted(inventory, selection!) : Decisions(inventory),
+            .. inventory.Kind.ChangesOnlySelection ? Targeted(inventory, selection!) : Decisions(inventory),
             .. plan.Claims?.Select(Bound) ?? [],
         ];
         return plan.With(decisions, ObjectsSteps.For(inventory, objects, plan.Claims is not null)) with

@@ -39,7 +39,7 @@ internal sealed class ClaimPlanner(
                 Volume = bound,
                 Content = volume,
                 Former =
-                    original is not null && inventory.IsTargeted && isSameCluster && !claim.IsCopy
+                    original is not null && inventory.Kind.ExaminesTarget && isSameCluster && !claim.IsCopy
                         ? await FindFormerAsync(original, volume, cancellationToken)
                         : null,
             };

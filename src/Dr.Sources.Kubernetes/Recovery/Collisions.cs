@@ -51,7 +51,7 @@ internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInven
     )
     {
         var services = objects
-            .Where(item => item.Name.Type == CoreTypes.Services && (item.IsCopy || inventory.IsTargeted))
+            .Where(item => item.Name.Type == CoreTypes.Services && (item.IsCopy || inventory.Kind.ExaminesTarget))
             .ToList();
         var live =
             services.Count == 0

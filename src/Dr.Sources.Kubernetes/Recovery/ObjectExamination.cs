@@ -179,22 +179,21 @@ internal sealed class ObjectExamination(
             Codes.Objects.HasMore,
             $"{one.Name}",
             $"has the captured fields and additional ones: {Words(verdict)}",
-            one.WasThere && !inventory.IsTargeted
+            one.WasThere && !inventory.Kind.ChangesOnlySelection
                 ? "objects.existing: replace removes the fields that were not captured"
                 : "check what adds them (kubectl get -o yaml --show-managed-fields); they may be defaults of a newer server"
         );
 
-    // In a running cluster, admission webhooks and controllers change what is written. The stored data is intact.
     private Finding Differs(StagedObject one, ObjectVerdict verdict) =>
         new(
-            inventory.IsTargeted ? Severity.Warning : Severity.Critical,
+            inventory.Kind.DifferenceIsDamage ? Severity.Critical : Severity.Warning,
             Codes.Objects.Differs,
             $"{one.Name}",
             $"is not what was captured: {Words(verdict)}",
             "check which admission webhook or controller changes it (kubectl get -o yaml --show-managed-fields), or whether this server version drops the field"
         )
         {
-            IsDamage = !inventory.IsTargeted,
+            IsDamage = inventory.Kind.DifferenceIsDamage,
         };
 
     private static string Words(ObjectVerdict verdict) => FieldDifference.Describe(verdict.Differences);

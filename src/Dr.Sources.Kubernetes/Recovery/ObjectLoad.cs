@@ -136,7 +136,7 @@ internal sealed class ObjectLoad(ApiClient client, TypeMatch types, StagedObject
     {
         var content = staged.Read(one);
         one.IsRedacted &= Status?.Has(one.Name) != true;
-        if (one.IsRedacted && (one.WasThere || inventory.IsTargeted))
+        if (one.IsRedacted && (one.WasThere || !inventory.Kind.WritesRedacted))
         {
             tally.Refuse(one.Name, one.WasThere ? Refusals.Redacted(one) : Refusals.Withheld(one.Name));
             return;

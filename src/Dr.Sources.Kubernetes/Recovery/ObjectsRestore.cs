@@ -21,7 +21,7 @@ internal sealed class ObjectsRestore(RestoreSetup setup) : IRestorePart
         source is RestoreSource.FromPoint point && inventory.RequiredObjects.Resolved is null
             ? await ReplayedObjects.CaptureAsync(
                 point,
-                inventory.RequiredObjects is { WithSecrets: true } or { IsTargeted: true },
+                inventory.RequiredObjects is { WithSecrets: true } or { Kind.ChangesOnlySelection: true },
                 setup.Progress,
                 setup.Clock,
                 cancellationToken
@@ -45,7 +45,7 @@ internal sealed class ObjectsRestore(RestoreSetup setup) : IRestorePart
     )
     {
         var facts = RecordedObjects.Facts(source, plan.Inventory.RequiredObjects);
-        if (plan.Inventory.RequiredObjects is { WithSecrets: true, IsTargeted: false })
+        if (plan.Inventory.RequiredObjects is { WithSecrets: true, Kind.RequiresSecrets: true })
         {
             SnapshotSecrets.Require(source);
         }

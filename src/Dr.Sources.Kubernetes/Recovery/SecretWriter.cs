@@ -96,7 +96,8 @@ internal sealed class SecretWriter(ApiClient client, ObjectsInventory inventory)
             && HelmRecord.Of(existing) is { IsRemoval: true }
             && existing.TextAt("metadata", "uid") == served.TextAt("metadata", "uid");
         var mayReplace =
-            (isMarked || inventory.Existing != ExistingMode.Keep) && (use.IsSelected || !inventory.IsTargeted);
+            (isMarked || inventory.Existing != ExistingMode.Keep)
+            && (use.IsSelected || !inventory.Kind.ChangesOnlySelection);
         if (
             IsResolved && use.IsSelected
                 ? ObjectWriter.IsSame(name, secret, existing)

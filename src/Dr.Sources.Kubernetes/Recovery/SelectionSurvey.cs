@@ -53,18 +53,20 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
             SecretNamespaces = [.. secrets.Select(secret => secret.Name.Namespace!).Distinct()],
             SecretsObstacle = obstacle is null ? null : $"{obstacle.Message}; {obstacle.Hint}",
             Unmatched = selected.Unmatched,
-            Reconcilers = inventory.IsTargeted ? selected.Reconcilers.All : [],
+            Reconcilers = inventory.Kind.ExaminesTarget ? selected.Reconcilers.All : [],
             HasExported = selected.HasExported,
         };
         _notices.AddRange(inventory.Resolved?.Findings ?? []);
         _notices.AddRange(selected.Unmatched.Select(Unmatched));
-        if (inventory is { IsTargeted: true } or { NamespaceMapping: not null } or { Volumes: VolumeMode.Fill })
+        if (
+            inventory is { Kind.ExaminesTarget: true } or { NamespaceMapping: not null } or { Volumes: VolumeMode.Fill }
+        )
         {
             (selection, var claims) = await CompareAsync(inventory, decoded, selected, selection, cancellationToken);
             plan = plan with { Claims = claims };
         }
 
-        if (inventory.IsTargeted)
+        if (inventory.Kind.ChangesOnlySelection)
         {
             var types = selected
                 .All.Select(item => item.Name.Type.Name)
@@ -148,7 +150,7 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
 
             return null;
         }
-        catch (DrException exception) when (inventory.IsTargeted && exception.Code != ErrorCode.Damaged)
+        catch (DrException exception) when (!inventory.Kind.RequiresSecrets && exception.Code != ErrorCode.Damaged)
         {
             return exception;
         }
@@ -177,7 +179,7 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
     )
     {
         var (types, isSameCluster) = await _target.ReadAsync(cancellationToken);
-        if (inventory.IsTargeted)
+        if (inventory.Kind.ExaminesTarget)
         {
             selection = await _target.AddMissingAsync(inventory, decoded, selected.All, selection, cancellationToken);
             _notices.AddRange(_target.Findings);

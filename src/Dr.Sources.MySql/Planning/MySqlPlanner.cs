@@ -68,7 +68,7 @@ public static class MySqlPlanner
     // A rehearsal Rancher that gives agents the captured address would act on the production hosts.
     private static void RefuseRealAgents(RestorePlan plan)
     {
-        if (plan is { IsRehearsal: true, Inventory.RequiredMySql.HostRegistrationUrl: null })
+        if (plan is { Kind.IsIsolated: true, Inventory.RequiredMySql.HostRegistrationUrl: null })
         {
             throw new DrException(
                 ErrorCode.Usage,

@@ -46,13 +46,13 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
         CancellationToken cancellationToken
     )
     {
-        var (inventory, point) = (plan.Inventory, (RestoreSource.FromPoint)source);
-        if (inventory.RequiredVolumes.IsSample is true)
+        var (inventory, point, kind) = (plan.Inventory, (RestoreSource.FromPoint)source, plan.KindOfVolumes());
+        if (kind == VolumesKind.Sample)
         {
             return plan.With([], [VolumesSteps.Proving]);
         }
 
-        if (plan.IsRehearsal && inventory.RequiredVolumes.Kubeconfig is not null)
+        if (plan.Kind.IsIsolated && inventory.RequiredVolumes.Kubeconfig is not null)
         {
             throw new DrException(
                 ErrorCode.Usage,
@@ -62,26 +62,26 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
         }
 
         var captured = VolumesFacts.Of(point.Point.Manifest).Snapshots;
-        VolumesRestorePlan? volumes;
-        if (plan.Claims is null)
+        (plan, var volumes) = kind switch
         {
-            var snapshots = VolumesPlanner.Choose(inventory.RequiredVolumes, captured);
-            volumes =
-                plan.Parts.Contains(RestoreParts.Etcd) || snapshots.Count == 0
-                    ? VolumesPlanner.ForRebuild(inventory, snapshots)
-                    : VolumesPlanner.ForRunning(
-                        inventory,
-                        snapshots,
-                        await ApiOf(inventory).ReadClusterAsync(cancellationToken)
-                    );
-        }
-        else
+            VolumesKind.WithClaims => await new ClaimFiles(tools, ApiOf(inventory)).PlanAsync(
+                plan,
+                point,
+                cancellationToken
+            ),
+            VolumesKind.Running when Chosen() is [_, ..] snapshots => (
+                plan,
+                VolumesPlanner.ForRunning(
+                    inventory,
+                    snapshots,
+                    await ApiOf(inventory).ReadClusterAsync(cancellationToken)
+                )
+            ),
+            _ => (plan, VolumesPlanner.ForRebuild(inventory, Chosen())),
+        };
+        if (volumes is null)
         {
-            (plan, volumes) = await new ClaimFiles(tools, ApiOf(inventory)).PlanAsync(plan, point, cancellationToken);
-            if (volumes is null)
-            {
-                return plan;
-            }
+            return plan;
         }
 
         volumes = await CheckTargetsAsync(
@@ -113,6 +113,8 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
                     ? null
                     : [.. volumes.Targets.Select(target => target.Host).Distinct()],
         };
+
+        IReadOnlyList<VolumeSnapshot> Chosen() => VolumesPlanner.Choose(inventory.RequiredVolumes, captured);
     }
 
     public IReadOnlyList<IStepAction> Actions(RestorePlan plan, RestoreSource source)

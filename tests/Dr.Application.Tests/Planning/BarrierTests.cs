@@ -108,7 +108,7 @@ public sealed class BarrierTests
     {
         string[] first = ["etcd/claim", "services/stop@host-2", "keys/place@host-1", "mysql/schema", "objects/stage"];
         var objects = ObjectSteps().Single(step => step.Id == ObjectsSteps.Stage) with { After = [] };
-        var plan = s_plan.With([], [objects]) with { IsRehearsal = true };
+        var plan = s_plan.With([], [objects]) with { Kind = RestoreKind.Rehearsal };
 
         plan = PlanBarrier.Apply(RehearsalSteps.Apply(plan));
 
@@ -205,7 +205,9 @@ public sealed class BarrierTests
             select others.Where((_, index) => ((subset >> index) & 1) == 1).Aggregate(way, (plan, add) => add(plan));
         return from plan in restores.Concat([replacing, replacing.With([], KubeadmStepsOf(replacing))])
             from isRehearsal in (bool[])[false, true]
-            select PlanBarrier.Apply(RehearsalSteps.Apply(HostSteps.Apply(plan with { IsRehearsal = isRehearsal })));
+            select PlanBarrier.Apply(
+                RehearsalSteps.Apply(HostSteps.Apply(plan with { Kind = RestoreKind.Of(inPlace: false, isRehearsal) }))
+            );
     }
 
     private static IReadOnlyList<RestoreStep> ObjectSteps() =>

@@ -7,6 +7,7 @@ using Dr.Modules.Restores;
 using Dr.Modules.Sandboxes;
 using Dr.Opening;
 using Dr.Proofs;
+using Dr.Recovery;
 using Dr.Runs;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Etcd.Recovery;
@@ -82,21 +83,20 @@ public sealed class SandboxTrialTests(EtcdSourceFixture source) : IDisposable
         Assert.Empty(ObjectsOnlyTrial.Redacted([lone]));
     }
 
-    [Theory]
-    [InlineData(
-        "etcd.member-unhealthy",
-        "fix the errors in its log, then `dr-restore resume RUN` starts and verifies it again",
-        "fix the errors in its log, then prove the point again"
-    )]
-    [InlineData(
-        "etcd.member-unhealthy",
-        "fix it, then run `dr-restore resume RUN`",
-        "fix it, then prove the point again"
-    )]
-    [InlineData("etcd.v2-lost", "restore with etcd 3.4 or 3.5", SandboxMembers.V2Hint)]
-    [InlineData("etcd.alarm-survived", "look at the members' logs", "look at the members' logs")]
-    public void The_hint_applies_to_a_proof_and_not_to_a_restore(string code, string hint, string expected) =>
-        Assert.Equal(expected, SandboxRestore.InSandbox(new Finding(Severity.Critical, code, "etcd", "", hint)).Hint);
+    [Fact]
+    public void The_hint_of_a_proof_does_not_name_its_deleted_run()
+    {
+        var run = RunId.Parse("run-20261122T031000Z-7f3a9c");
+        var plan = RestorePlan.Begin(
+            run,
+            new(null),
+            new(ClusterName.Parse("production"), []),
+            DateTimeOffset.UnixEpoch
+        );
+
+        Assert.Equal($"`dr-restore resume {run}` verifies again", plan.HowToRepeat("verifies again"));
+        Assert.Equal("prove the point again", (plan with { Kind = RestoreKind.Proof }).HowToRepeat("verifies again"));
+    }
 
     [Fact]
     public void A_table_difference_caused_by_the_sandbox_is_ignored_and_any_other_is_reported()

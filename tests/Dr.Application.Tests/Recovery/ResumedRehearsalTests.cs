@@ -43,7 +43,10 @@ public sealed class ResumedRehearsalTests
     {
         var run = RunId.Parse("run-20261122T031000Z-000001");
         var origin = new RestoreOrigin(File: "/snapshot.db");
-        var started = RestorePlan.Begin(run, origin, inventory, DateTimeOffset.UnixEpoch) with { IsRehearsal = true };
+        var started = RestorePlan.Begin(run, origin, inventory, DateTimeOffset.UnixEpoch) with
+        {
+            Kind = RestoreKind.Rehearsal,
+        };
         var plan = RehearsalSteps.Apply(started);
         var step = plan.Steps[0];
         var none = new Dictionary<string, StepOutcome>();

@@ -41,7 +41,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingFixture shared)
         var refused = await Assert.ThrowsAsync<DrException>(() => _fixture.RunAsync(File35, Cancellation));
         Assert.Equal(1, await CountAsync(4, s_later));
 
-        _fixture.Configure(setup => setup with { InPlace = true });
+        _fixture.Configure(setup => setup with { Kind = RestoreKind.InPlace });
         await using var proxy = AnotherAddress();
         var report = await _fixture.RunAsync(File35, Cancellation);
 
@@ -60,7 +60,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingFixture shared)
     public async Task Without_a_quorum_all_members_are_restored_from_the_best_survivor()
     {
         await _fixture.LoseAsync(0, 1, 2);
-        _fixture.Configure(setup => setup with { InPlace = true });
+        _fixture.Configure(setup => setup with { Kind = RestoreKind.InPlace });
 
         var survivor = await SaveAsync();
         var report = await _fixture.RunAsync(survivor, Cancellation);
@@ -78,7 +78,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingFixture shared)
         await _fixture.LoseAsync(0, 1, 2);
         var kept = await SaveAsync();
         await Task.WhenAll(_fixture.StopAsync(3), _fixture.StopAsync(4));
-        _fixture.Configure(setup => setup with { InPlace = true });
+        _fixture.Configure(setup => setup with { Kind = RestoreKind.InPlace });
 
         var refused = await Assert.ThrowsAsync<DrException>(SaveAsync);
         File.Copy(Path.Combine(_fixture.DataDirectory(3), "member/snap/db"), _fixture.File("survivor.db"));
@@ -94,7 +94,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingFixture shared)
     [Fact]
     public async Task A_snapshot_that_cannot_be_staged_leaves_the_running_cluster_intact()
     {
-        _fixture.Configure(setup => setup with { InPlace = true });
+        _fixture.Configure(setup => setup with { Kind = RestoreKind.InPlace });
         File.Copy(source.File35, _fixture.File("given.db"));
         var given = new RestoreSource.FromFile(_fixture.File("given.db"));
         var plan = await _fixture.PlanAsync(given, Cancellation);
@@ -108,7 +108,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingFixture shared)
     [Fact]
     public async Task A_run_that_never_claimed_its_hosts_cannot_be_resumed_over_the_result_of_another_run()
     {
-        _fixture.Configure(setup => setup with { InPlace = true });
+        _fixture.Configure(setup => setup with { Kind = RestoreKind.InPlace });
         var claim = HostSteps.ClaimFile(_fixture.Inventory.Hosts[0]);
         var other = new HostClaim(
             RunId.Parse("run-20261122T031000Z-7f3a9c"),
@@ -136,7 +136,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingFixture shared)
         await _fixture.StopAsync(2);
         var survivor = await SaveAsync();
         await StartAgainAsync(2);
-        _fixture.Configure(setup => setup with { InPlace = true });
+        _fixture.Configure(setup => setup with { Kind = RestoreKind.InPlace });
 
         var late = await Assert.ThrowsAsync<DrException>(() => _fixture.RunAsync(survivor, Cancellation));
 
@@ -149,7 +149,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingFixture shared)
     [Fact, Slow]
     public async Task Foreign_data_in_an_emptied_directory_is_not_mistaken_for_restored_data()
     {
-        _fixture.Configure(setup => setup with { InPlace = true });
+        _fixture.Configure(setup => setup with { Kind = RestoreKind.InPlace });
         _fixture.Script("etcdutl", """case "$*" in *--name=etcd-4*) exit 1;; esac""");
         await using var proxy = AnotherAddress();
         await Assert.ThrowsAsync<DrException>(() => _fixture.RunAsync(File35, Cancellation));
@@ -174,7 +174,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingFixture shared)
         int times
     )
     {
-        _fixture.Configure(setup => setup with { InPlace = true });
+        _fixture.Configure(setup => setup with { Kind = RestoreKind.InPlace });
         var run = await StoppedAsync(File35, action, times);
         foreach (var member in _fixture.Inventory.RequiredEtcd.Members)
         {
@@ -198,7 +198,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingFixture shared)
     public async Task Restored_members_started_by_another_tool_are_not_mistaken_for_a_quorum_of_survivors()
     {
         await _fixture.LoseAsync(0, 1, 2);
-        _fixture.Configure(setup => setup with { InPlace = true });
+        _fixture.Configure(setup => setup with { Kind = RestoreKind.InPlace });
         var survivor = await SaveAsync();
         var run = await StoppedAsync(survivor);
         await Task.WhenAll(Enumerable.Range(0, 3).Select(StartAgainAsync));

@@ -21,7 +21,7 @@ public sealed class LivingFixture(EtcdSourceFixture source) : IAsyncDisposable
         {
             // why: what one test has accepted, or configured about old members, must not affect the next
             used.Configure("");
-            used.Configure(setup => setup with { InPlace = false });
+            used.Configure(setup => setup with { Kind = RestoreKind.Rebuild });
             used.OnEvent = _ => { };
             return used;
         }

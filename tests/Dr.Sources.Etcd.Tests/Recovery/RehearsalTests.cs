@@ -3,6 +3,7 @@ using Dr.Modules.Measurements;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Opening;
+using Dr.Recovery;
 using Dr.Runs;
 using Dr.Sources.Etcd.Capture;
 using Dr.Sources.Etcd.Planning;
@@ -44,7 +45,7 @@ public sealed class RehearsalTests(EtcdSourceFixture source, SharedApiServer ser
         var revision = await cluster.Gateway.RevisionAsync(Cancellation);
         var reader = new PointReader(points.Store, points.Layout, [points.Identity]);
         var restore = new RestoreSource.FromPoint(point, reader);
-        _fixture.Configure(setup => setup with { IsRehearsal = true });
+        _fixture.Configure(setup => setup with { Kind = RestoreKind.Rehearsal });
         var itself = _fixture.Inventory with { Objects = new ObjectsInventory { Kubeconfig = server.Kubeconfig } };
         var objects = await _fixture.Restore.PlanAsync(itself, restore, [RestoreParts.Objects], Cancellation);
 
@@ -76,7 +77,7 @@ public sealed class RehearsalTests(EtcdSourceFixture source, SharedApiServer ser
     [Fact, Slow]
     public async Task A_rehearsal_requires_the_address_of_the_real_cluster_and_a_resume_checks_it_again()
     {
-        _fixture.Configure(setup => setup with { IsRehearsal = true });
+        _fixture.Configure(setup => setup with { Kind = RestoreKind.Rehearsal });
         var refused = await Assert.ThrowsAsync<DrException>(() => _fixture.RunAsync(File35, Cancellation));
 
         _fixture.Configure($"oldEndpoints: [\"http://{_fixture.Address(200)}:2379\"]");
@@ -98,7 +99,7 @@ public sealed class RehearsalTests(EtcdSourceFixture source, SharedApiServer ser
         real.Stop();
         var report = await _fixture.ResumeAsync(_fixture.LastRun, File35, Cancellation);
 
-        _fixture.Configure(setup => setup with { InPlace = true });
+        _fixture.Configure(setup => setup with { Kind = RestoreKind.InPlace });
         var again = await _fixture.RunAsync(File35, Cancellation);
 
         Assert.Equal(5, again.Etcd!.Healthy);

@@ -132,7 +132,7 @@ public sealed class ReplacementTests(LivingFixture shared) : IClassFixture<Livin
         var refused = await Assert.ThrowsAsync<DrException>(() => _fixture.RunAsync(Living, Cancellation));
         await WriteAsync();
 
-        _fixture.Configure(setup => setup with { InPlace = true });
+        _fixture.Configure(setup => setup with { Kind = RestoreKind.InPlace });
         var report = await _fixture.RunAsync(Living, Cancellation);
 
         Assert.Contains("it is not dead", refused.Message, StringComparison.Ordinal);

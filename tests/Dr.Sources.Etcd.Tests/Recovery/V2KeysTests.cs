@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Opening;
+using Dr.Recovery;
 using Dr.Sources.Etcd.Capture;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Etcd.Recovery;
@@ -81,7 +82,7 @@ public sealed class V2KeysTests(EtcdSourceFixture source)
         await PutAsync($"{members[0].ClientUrl}", Config, ("value", Network));
         // why: from here on, only the cluster itself shows that it serves the v2 store
         fixture.Configure("");
-        fixture.Configure(setup => setup with { InPlace = true });
+        fixture.Configure(setup => setup with { Kind = RestoreKind.InPlace });
 
         await PutAsync($"{members[4].ClientUrl}", Lease, ("value", "{}"), ("ttl", "5"));
         await fixture.LoseAsync(0, 1, 2);

@@ -39,7 +39,10 @@ internal sealed class DatabaseFixture : IDisposable, IProgress<RunEvent>
 
     public ClusterRestore Restore =>
         new(
-            new RestoreSetup(_folder.File("runs"), Clock, new SystemRandomSource(), this) { IsRehearsal = IsRehearsal }
+            new RestoreSetup(_folder.File("runs"), Clock, new SystemRandomSource(), this)
+            {
+                Kind = RestoreKind.Of(inPlace: false, IsRehearsal),
+            }
         );
 
     /// <summary>The most recently started run.</summary>

@@ -77,7 +77,7 @@ internal sealed class RunFailures(RestorePlan plan)
         var staged = state
             .Changing.Where(step => step.Host is not null)
             .Select(step => $"; to free space on {step.Host}, {step.Undo}");
-        return $"start a new run{(plan.InPlace ? "" : $", or run `dr-restore resume {plan.Run}`")}: nothing was changed, and the reachable hosts are released"
+        return $"start a new run{(plan.Kind.StopsOldCluster ? "" : $", or run `dr-restore resume {plan.Run}`")}: nothing was changed, and the reachable hosts are released"
             + string.Concat(staged);
     }
 
