@@ -18,7 +18,6 @@ public sealed class PointHolds(
     TimeProvider clock
 )
 {
-    private static readonly TimeSpan s_pollInterval = TimeSpan.FromSeconds(1);
     private readonly Catalog _catalog = new(store, layout, trusted);
     private readonly HoldLog _book = new(layout, trusted);
 
@@ -98,17 +97,15 @@ public sealed class PointHolds(
     // An unreadable lease may belong to a prune.
     private async Task AwaitPruneAsync(CancellationToken cancellationToken)
     {
-        var (last, since) = (default(LeaseDocument), clock.GetUtcNow());
+        var (last, poll) = (default(LeaseDocument), new Poll(clock, StoreLeases.Term));
         while (await leases.FindHeldAsync(cancellationToken) is { Purpose: Pruner.Purpose or StoreLeases.Unknown } held)
         {
             // A running prune renews its lease. Without this limit, a crashed one whose clock was a year ahead would block for a year.
-            (last, since) = held == last ? (last, since) : (held, clock.GetUtcNow());
-            if (clock.GetUtcNow() - since > StoreLeases.Term)
+            (last, poll) = held == last ? (last, poll) : (held, new(clock, StoreLeases.Term));
+            if (!await poll.NextAsync(cancellationToken))
             {
                 return;
             }
-
-            await Task.Delay(s_pollInterval, clock, cancellationToken);
         }
     }
 }

@@ -70,21 +70,14 @@ public sealed class ServedObjects(ApiClient client, TimeProvider clock)
     /// <summary>Waits for types that are not served yet.</summary>
     private async Task CountAsync(List<ObjectTypeFacts> types, CancellationToken cancellationToken)
     {
-        var startedAt = clock.GetTimestamp();
-        while (true)
+        var poll = new Poll(clock, s_timeout, s_pause);
+        do
         {
             foreach (var type in types.Where(type => !_counts.ContainsKey(type.Type)))
             {
                 await CountAsync(type, cancellationToken);
             }
-
-            if (_counts.Count == types.Count || clock.GetElapsedTime(startedAt) > s_timeout)
-            {
-                return;
-            }
-
-            await Task.Delay(s_pause, clock, cancellationToken);
-        }
+        } while (_counts.Count != types.Count && await poll.NextAsync(cancellationToken));
     }
 
     private async Task CountAsync(ObjectTypeFacts type, CancellationToken cancellationToken)

@@ -110,7 +110,7 @@ public sealed class SandboxCluster(Sandbox sandbox, string etcd, string apiServe
     private async Task AwaitReadyAsync(ApiClient client, CancellationToken cancellationToken)
     {
         var request = ApiRequest.Get("ask for readiness", ApiPath.Readiness) with { IsRepeatable = false };
-        var startedAt = sandbox.Clock.GetTimestamp();
+        var poll = new Poll(sandbox.Clock, s_ready, s_pause);
         while (true)
         {
             try
@@ -118,10 +118,9 @@ public sealed class SandboxCluster(Sandbox sandbox, string etcd, string apiServe
                 await client.AnswerAsync(request, cancellationToken);
                 return;
             }
-            catch (ClusterException exception)
-                when (exception.Status is not null && sandbox.Clock.GetElapsedTime(startedAt) < s_ready)
+            catch (ClusterException exception) when (exception.Status is not null && !poll.IsOver)
             {
-                await Task.Delay(s_pause, sandbox.Clock, cancellationToken);
+                await poll.PauseAsync(cancellationToken);
             }
         }
     }

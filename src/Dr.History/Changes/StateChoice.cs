@@ -32,11 +32,7 @@ public sealed class StateChoice(
     /// <param name="source">A source whose changes may be followed.</param>
     public async Task CatchUpAsync(string source, CancellationToken cancellationToken)
     {
-        var (now, started, timeout) = (
-            clock.GetUtcNow(),
-            clock.GetTimestamp(),
-            (3 * continuous.Every) + TimeSpan.FromSeconds(15)
-        );
+        var (now, timeout) = (clock.GetUtcNow(), (3 * continuous.Every) + TimeSpan.FromSeconds(15));
         var chain = (await points.Segments.OutlineAsync(source, cancellationToken)).LastOrDefault();
         var last = chain is null
             ? null
@@ -49,12 +45,16 @@ public sealed class StateChoice(
         note($"waiting until the newest changes of {source} are stored");
         // The clock of the service's machine may differ. Its second confirmation from now began after now in any case.
         var (confirmed, present) = (0, now);
-        timeout += last.Replica is null ? TimeSpan.Zero : s_replicaTimeout;
-        while (last.Gap is null && clock.GetElapsedTime(started) < timeout && !_isCurrent.ContainsKey(source))
+        var poll = new Poll(
+            clock,
+            last.Replica is null ? timeout : timeout + s_replicaTimeout,
+            TimeSpan.FromMilliseconds(250)
+        );
+        while (last.Gap is null && !poll.IsOver && !_isCurrent.ContainsKey(source))
         {
             if (await points.Segments.FirstIntactAsync(chain!, [last.Number + 1], cancellationToken) is not { } next)
             {
-                await Task.Delay(TimeSpan.FromMilliseconds(250), clock, cancellationToken);
+                await poll.PauseAsync(cancellationToken);
                 continue;
             }
 

@@ -150,7 +150,7 @@ internal sealed class ObjectSandbox(Func<Task<Sandbox>> open, ClusterOptions opt
     // A server lists custom types some seconds after it has started. An export would lack them until then.
     private static async Task AwaitCustomTypesAsync(ApiClient client, CancellationToken cancellationToken)
     {
-        var (custom, startedAt) = (new CustomTypes(), client.Clock.GetTimestamp());
+        var custom = new CustomTypes();
         await new ObjectList(
             client,
             new("apiextensions.k8s.io", "v1", "CustomResourceDefinition", "customresourcedefinitions", false)
@@ -166,24 +166,23 @@ internal sealed class ObjectSandbox(Func<Task<Sandbox>> open, ClusterOptions opt
             },
             cancellationToken
         );
-        while (client.Clock.GetElapsedTime(startedAt) < TimeSpan.FromSeconds(30))
+        await new Poll(client.Clock, TimeSpan.FromSeconds(30), TimeSpan.FromMilliseconds(250)).UntilAsync(
+            AreListedAsync,
+            cancellationToken
+        );
+
+        async Task<bool> AreListedAsync()
         {
             try
             {
-                var listed = (await new Discovery(client, mayLack: true).ReadAsync(cancellationToken)).Preferred.Select(
-                    type => type.Name
-                );
-                if (!custom.Versions.Select(type => type.Name).Except(listed).Any())
-                {
-                    return;
-                }
+                var listed = (await new Discovery(client, mayLack: true).ReadAsync(cancellationToken)).Preferred;
+                return custom.Versions.All(wanted => listed.Any(type => type.Name == wanted.Name));
             }
             catch (ClusterException exception) when (exception.Kind == ClusterErrorKind.Unavailable)
             {
                 // A group is not ready yet.
+                return false;
             }
-
-            await Task.Delay(TimeSpan.FromMilliseconds(250), client.Clock, cancellationToken);
         }
     }
 }

@@ -70,16 +70,16 @@ public sealed class DetachedServices(IHost host, TimeProvider clock) : IHostServ
     {
         foreach (var signal in signals)
         {
-            var asked = clock.GetTimestamp();
-            while (clock.GetElapsedTime(asked) < s_grace)
+            var poll = new Poll(clock, s_grace, TimeSpan.FromMilliseconds(50));
+            if (
+                await poll.UntilAsync(
+                    async () => !await SignalAsync(service, signal, cancellationToken),
+                    cancellationToken
+                )
+            )
             {
-                if (!await SignalAsync(service, signal, cancellationToken))
-                {
-                    await new HostFiles(host).RemoveAsync(service.ProcessFile, cancellationToken);
-                    return;
-                }
-
-                await Task.Delay(TimeSpan.FromMilliseconds(50), clock, cancellationToken);
+                await new HostFiles(host).RemoveAsync(service.ProcessFile, cancellationToken);
+                return;
             }
         }
 

@@ -156,17 +156,17 @@ public sealed partial class SshHost(string name, SshAccess access, TimeProvider 
     // Killing the local ssh would leave the command running on the host, even if it has not started there yet.
     private async Task EndThereAsync(Func<string> error)
     {
-        var asked = clock.GetTimestamp();
-        while (clock.GetElapsedTime(asked) < s_ending)
+        var poll = new Poll(clock, s_ending, TimeSpan.FromMilliseconds(50));
+        if (
+            await poll.UntilAsync(
+                () => Task.FromResult(GroupOf(error())),
+                group => group is not null,
+                CancellationToken.None
+            ) is
+            { } known
+        )
         {
-            if (GroupOf(error()) is { } group)
-            {
-                var ending = new ChildProcess(_line.Ending(group), clock) { Timeout = s_ending };
-                await ending.RunAsync(CancellationToken.None);
-                return;
-            }
-
-            await Task.Delay(TimeSpan.FromMilliseconds(50), clock, CancellationToken.None);
+            await new ChildProcess(_line.Ending(known), clock) { Timeout = s_ending }.RunAsync(CancellationToken.None);
         }
     }
 

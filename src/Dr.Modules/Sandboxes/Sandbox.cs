@@ -89,7 +89,7 @@ public sealed class Sandbox : IAsyncDisposable
     )
     {
         await Host.Services.StartAsync(service, cancellationToken);
-        var startedAt = Clock.GetTimestamp();
+        var poll = new Poll(Clock, s_ready, s_pause);
         while (true)
         {
             try
@@ -99,7 +99,7 @@ public sealed class Sandbox : IAsyncDisposable
             catch (DrException exception) when (exception.Code == ErrorCode.Failed)
             {
                 var state = await Host.Services.StateAsync(service, cancellationToken);
-                if (state == ServiceState.Stopped || Clock.GetElapsedTime(startedAt) > s_ready)
+                if (state == ServiceState.Stopped || !await poll.NextAsync(cancellationToken))
                 {
                     var log = await Host.Services.LogEndAsync(service, 3, cancellationToken);
                     throw new DrException(
@@ -110,8 +110,6 @@ public sealed class Sandbox : IAsyncDisposable
                     );
                 }
             }
-
-            await Task.Delay(s_pause, Clock, cancellationToken);
         }
     }
 
@@ -131,7 +129,7 @@ public sealed class Sandbox : IAsyncDisposable
     // Not cancellable, or a cancelled proof would leave a cluster's unencrypted data on disk.
     private async Task ClearAsync()
     {
-        var startedAt = Clock.GetTimestamp();
+        var poll = new Poll(Clock, s_timeout, s_pause);
         while (Directory.Exists(Folder))
         {
             try
@@ -141,10 +139,9 @@ public sealed class Sandbox : IAsyncDisposable
                 await Task.WhenAll(Services().Select(service => detached.KillAsync(service, CancellationToken.None)));
                 await new HostFiles(Host).RemoveAsync(Folder, CancellationToken.None);
             }
-            catch (Exception exception)
-                when (exception is HostException or IOException && Clock.GetElapsedTime(startedAt) < s_timeout)
+            catch (Exception exception) when (exception is HostException or IOException && !poll.IsOver)
             {
-                await Task.Delay(s_pause, Clock, CancellationToken.None);
+                await poll.PauseAsync(CancellationToken.None);
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {

@@ -12,7 +12,6 @@ namespace Dr.Setup.Discovery;
 /// <summary>Creates the read-only account of <see cref="ExportRole"/> in the cluster, with a token that does not expire.</summary>
 internal static class ExportAccount
 {
-    private const int TokenAttempts = 120;
     private static readonly ObjectName s_token = new(CoreApi.Secrets, ExportRole.Namespace, $"{ExportRole.Name}-token");
 
     public static IReadOnlyList<string> Changes { get; } =
@@ -62,21 +61,18 @@ internal static class ExportAccount
 
     private static async Task<string> AwaitTokenAsync(ApiClient api, CancellationToken cancellationToken)
     {
-        for (var attempt = 0; attempt < TokenAttempts; attempt++)
-        {
-            if ((await api.FindAsync(s_token, cancellationToken)).TextAt("data", "token") is { } token)
-            {
-                return Encoding.UTF8.GetString(Convert.FromBase64String(token));
-            }
-
-            await Task.Delay(TimeSpan.FromMilliseconds(500), api.Clock, cancellationToken);
-        }
-
-        throw new DrException(
-            ErrorCode.Failed,
-            $"the cluster put no token into the Secret {s_token.Namespace}/{s_token.Name}",
-            "check that kube-controller-manager runs, then run this command again"
+        var token = await new Poll(api.Clock, TimeSpan.FromMinutes(1), TimeSpan.FromMilliseconds(500)).UntilAsync(
+            async () => (await api.FindAsync(s_token, cancellationToken)).TextAt("data", "token"),
+            found => found is not null,
+            cancellationToken
         );
+        return token is not null
+            ? Encoding.UTF8.GetString(Convert.FromBase64String(token))
+            : throw new DrException(
+                ErrorCode.Failed,
+                $"the cluster put no token into the Secret {s_token.Namespace}/{s_token.Name}",
+                "check that kube-controller-manager runs, then run this command again"
+            );
     }
 
     private static string Kubeconfig(ApiLogin login, string token)

@@ -53,20 +53,12 @@ internal sealed class CanaryWrite(RestorePlan plan, IReadOnlyList<RestoredMember
 
     private async Task<bool> SeesAsync(RestoredMember member, CancellationToken cancellationToken)
     {
-        var startedAt = clock.GetTimestamp();
         var read = new RangeRequest { Key = _key, Serializable = true };
-        while (clock.GetElapsedTime(startedAt) < s_timeout)
-        {
-            var answer = await member.Connection.RangeAsync(read, cancellationToken);
-            if (answer.Kvs.Any(pair => pair.Value == _value))
-            {
-                return true;
-            }
-
-            await Task.Delay(s_pause, clock, cancellationToken);
-        }
-
-        return false;
+        return await new Poll(clock, s_timeout, s_pause).UntilAsync(
+            async () =>
+                (await member.Connection.RangeAsync(read, cancellationToken)).Kvs.Any(pair => pair.Value == _value),
+            cancellationToken
+        );
     }
 
     private static Finding Unseen(RestoredMember member) =>

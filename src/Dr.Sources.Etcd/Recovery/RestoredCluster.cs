@@ -128,8 +128,7 @@ internal sealed class RestoredCluster : IDisposable
         CancellationToken cancellationToken
     )
     {
-        var startedAt = _clock.GetTimestamp();
-        var checkedAt = startedAt;
+        var (poll, checkedAt) = (new Poll(_clock, within, s_pause), TimeSpan.Zero);
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -139,14 +138,14 @@ internal sealed class RestoredCluster : IDisposable
                 return true;
             }
 
-            if (member.RefusesPassword || enough.IsCancellationRequested || _clock.GetElapsedTime(startedAt) > within)
+            if (member.RefusesPassword || enough.IsCancellationRequested || poll.IsOver)
             {
                 return false;
             }
 
-            if (_clock.GetElapsedTime(checkedAt) > TimeSpan.FromSeconds(1))
+            if (poll.Elapsed - checkedAt > TimeSpan.FromSeconds(1))
             {
-                checkedAt = _clock.GetTimestamp();
+                checkedAt = poll.Elapsed;
                 if (await DeathAsync(member, cancellationToken) is { } death)
                 {
                     member.Trouble = death;
@@ -154,7 +153,7 @@ internal sealed class RestoredCluster : IDisposable
                 }
             }
 
-            await Task.Delay(s_pause, _clock, cancellationToken);
+            await poll.PauseAsync(cancellationToken);
         }
     }
 

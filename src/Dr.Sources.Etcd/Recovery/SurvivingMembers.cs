@@ -125,7 +125,7 @@ public sealed class SurvivingMembers(IProgress<RunEvent> progress, TimeProvider 
         CancellationToken cancellationToken
     )
     {
-        var startedAt = clock.GetTimestamp();
+        var poll = new Poll(clock, timeout);
         while (true)
         {
             RefuseQuorum(survey);
@@ -134,7 +134,7 @@ public sealed class SurvivingMembers(IProgress<RunEvent> progress, TimeProvider 
                 return survey;
             }
 
-            if (clock.GetElapsedTime(startedAt) > timeout)
+            if (!await poll.NextAsync(cancellationToken))
             {
                 throw new DrException(
                     ErrorCode.Usage,
@@ -143,7 +143,6 @@ public sealed class SurvivingMembers(IProgress<RunEvent> progress, TimeProvider 
                 );
             }
 
-            await Task.Delay(TimeSpan.FromSeconds(1), clock, cancellationToken);
             survey = await cluster.RunAsync(cancellationToken);
         }
     }

@@ -47,29 +47,27 @@ internal sealed class V2KeysAction(HostSet hosts, RestoreSetup setup, RestoreSou
     )
     {
         var store = new V2Store(member.Connection, s_timeout);
-        var startedAt = setup.Clock.GetTimestamp();
-        while (true)
+        // A member returns what it has applied, which may lag briefly.
+        var missing = await new Poll(setup.Clock, s_timeout, s_pause).UntilAsync(
+            FindMissingAsync,
+            key => key is null,
+            cancellationToken
+        );
+        return missing is null
+            ? null
+            : new Finding(
+                Severity.Critical,
+                Codes.Etcd.V2Differs,
+                member.Entry.Name,
+                $"{member.Entry.Name} does not have {missing} of the v2 store as it was captured",
+                "check its log and the network between the members"
+            );
+
+        async Task<string?> FindMissingAsync()
         {
             var there = await store.ReadAsync(cancellationToken);
             // Keys with a short TTL may have expired by now.
-            if (written.After(setup.Clock.GetElapsedTime(since)).FirstMissingIn(there) is not { } missing)
-            {
-                return null;
-            }
-
-            // A member returns what it has applied, which may lag briefly.
-            if (setup.Clock.GetElapsedTime(startedAt) > s_timeout)
-            {
-                return new Finding(
-                    Severity.Critical,
-                    Codes.Etcd.V2Differs,
-                    member.Entry.Name,
-                    $"{member.Entry.Name} does not have {missing.Key} of the v2 store as it was captured",
-                    "check its log and the network between the members"
-                );
-            }
-
-            await Task.Delay(s_pause, setup.Clock, cancellationToken);
+            return written.After(setup.Clock.GetElapsedTime(since)).FirstMissingIn(there)?.Key;
         }
     }
 

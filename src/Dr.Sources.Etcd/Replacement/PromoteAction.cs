@@ -39,7 +39,7 @@ internal sealed class PromoteAction(HostSet hosts, RestoreSetup setup) : IStepAc
         using var running = RunningMembers.Of(plan, setup.Clock);
         var within =
             setup.ReadyWithinFor(plan) + TimeSpan.FromSeconds(plan.RequiredMember.DbSize / SlowestBytesPerSecond);
-        var startedAt = setup.Clock.GetTimestamp();
+        var poll = new Poll(setup.Clock, within, s_pause);
         while (true)
         {
             try
@@ -49,19 +49,19 @@ internal sealed class PromoteAction(HostSet hosts, RestoreSetup setup) : IStepAc
                     leader => leader.PromoteAsync(id, cancellationToken),
                     cancellationToken
                 );
-                return StepOutcome.Of($"caught up after {setup.Clock.GetElapsedTime(startedAt).TotalSeconds:0.0} s");
+                return StepOutcome.Of($"caught up after {poll.Elapsed.TotalSeconds:0.0} s");
             }
             catch (EtcdException exception) when (exception.Kind is EtcdErrorKind.LearnerBehind)
             {
                 await RefuseDeadAsync(context, cancellationToken);
-                if (setup.Clock.GetElapsedTime(startedAt) > within)
+                if (poll.IsOver)
                 {
                     throw;
                 }
             }
 
             context.Report("catching up");
-            await Task.Delay(s_pause, setup.Clock, cancellationToken);
+            await poll.PauseAsync(cancellationToken);
         }
     }
 

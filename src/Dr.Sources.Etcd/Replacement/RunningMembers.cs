@@ -41,25 +41,15 @@ internal sealed class RunningMembers : IDisposable
         new(plan.Inventory, plan.RequiredMember.Members.Select(member => member.Name), clock);
 
     /// <exception cref="DrException">No member responds, or they belong to different clusters.</exception>
-    public async Task<Survey> SurveyAsync(CancellationToken cancellationToken)
-    {
-        var started = _clock.GetTimestamp();
-        while (true)
-        {
-            // If the leader has just failed, a majority responds, and will elect another when its election timeout ends.
-            var survey = await new ClusterSurvey(_connections, _clock).RunAsync(cancellationToken);
-            if (
+    public Task<Survey> SurveyAsync(CancellationToken cancellationToken) =>
+        // If the leader has just failed, a majority responds, and will elect another when its election timeout ends.
+        new Poll(_clock, _electionDelay, s_pause).UntilAsync(
+            () => new ClusterSurvey(_connections, _clock).RunAsync(cancellationToken),
+            survey =>
                 survey.AnsweringVoters.Count() < survey.Majority
-                || (survey.HasQuorum && survey.AnsweringVoters.Any(member => member.Id == survey.LeaderId))
-                || _clock.GetElapsedTime(started) > _electionDelay
-            )
-            {
-                return survey;
-            }
-
-            await Task.Delay(s_pause, _clock, cancellationToken);
-        }
-    }
+                || (survey.HasQuorum && survey.AnsweringVoters.Any(member => member.Id == survey.LeaderId)),
+            cancellationToken
+        );
 
     /// <summary>What a plan needs to know.</summary>
     public async Task<LivingCluster> InspectAsync(CancellationToken cancellationToken)

@@ -23,10 +23,9 @@ internal sealed class ApiServersAction(KubeadmSession session) : IStepAction
                     .Findings.FirstOrDefault(finding => finding.IsDegrading)
                     is { } failed
                     ? Task.FromResult<string?>(failed.Message)
-                    : session.PollAsync(
+                    : new Poll(session.Clock, session.Settings.ReadyTimeout).UntilAsync(
                         () => FindProblemAsync(host, cancellationToken),
                         problem => problem is null,
-                        session.Settings.ReadyTimeout,
                         cancellationToken
                     )
             )

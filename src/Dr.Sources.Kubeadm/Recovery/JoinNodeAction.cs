@@ -126,10 +126,9 @@ internal sealed class JoinNodeAction(KubeadmSession session) : IStepAction
         CancellationToken cancellationToken
     )
     {
-        var alive = await session.PollAsync(
+        var alive = await new Poll(session.Clock, session.Settings.ReadyTimeout).UntilAsync(
             () => Heartbeats.ReadAsync(api, plan, cancellationToken),
             nodes => nodes.Contains(entry.Name),
-            session.Settings.ReadyTimeout,
             cancellationToken
         );
         if (!alive.Contains(entry.Name))

@@ -133,27 +133,6 @@ internal sealed class KubeadmSession
             cancellationToken
         );
 
-    /// <summary>Calls <paramref name="read"/> once a second until its result is final or the time is over. Returns the last result.</summary>
-    public async Task<T> PollAsync<T>(
-        Func<Task<T>> read,
-        Func<T, bool> isFinal,
-        TimeSpan timeout,
-        CancellationToken cancellationToken
-    )
-    {
-        var startedAt = Clock.GetTimestamp();
-        while (true)
-        {
-            var result = await read();
-            if (isFinal(result) || Clock.GetElapsedTime(startedAt) > timeout)
-            {
-                return result;
-            }
-
-            await Task.Delay(TimeSpan.FromSeconds(1), Clock, cancellationToken);
-        }
-    }
-
     private static void RequireSameTopology(KubeadmCluster cluster, KubeadmInventory inventory)
     {
         if (cluster.DataDirectory is null != inventory.ExternalEtcd)

@@ -18,10 +18,9 @@ internal sealed class KubeletConnections(KubeadmSession session, ApiClient api)
     {
         var findings = await Task.WhenAll(
             nodes.Select(node =>
-                session.PollAsync(
+                new Poll(session.Clock, s_timeout).UntilAsync(
                     () => CheckAsync(node, cancellationToken),
                     finding => finding is null,
-                    s_timeout,
                     cancellationToken
                 )
             )

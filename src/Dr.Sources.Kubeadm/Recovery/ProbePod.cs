@@ -90,11 +90,10 @@ internal sealed class ProbePod(KubeadmSession session, ApiClient api)
                 ApiWrite.Plain,
                 cancellationToken
             );
-            var pod = await session.PollAsync(
+            var pod = await new Poll(session.Clock, session.Settings.ReadyTimeout).UntilAsync(
                 () => api.FindAsync(name, cancellationToken),
                 found =>
                     found is null || PodState.Of(found).IsEnding || (!HasTools && PodState.Of(found).Problem is null),
-                session.Settings.ReadyTimeout,
                 cancellationToken
             );
             return pod is null ? "it was deleted"
@@ -123,10 +122,9 @@ internal sealed class ProbePod(KubeadmSession session, ApiClient api)
                 ?? "it did not finish";
 
     private Task<string?> ProbeFromNodeAsync(PodState pod, CancellationToken cancellationToken) =>
-        session.PollAsync(
+        new Poll(session.Clock, s_networkTimeout).UntilAsync(
             () => PodNetworkProbe.RunAsync(session.Hosts[pod.Node!], pod.Uid!, Service, cancellationToken),
             problem => problem is null,
-            s_networkTimeout,
             cancellationToken
         );
 

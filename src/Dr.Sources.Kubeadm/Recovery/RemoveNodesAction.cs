@@ -61,10 +61,9 @@ internal sealed class RemoveNodesAction(KubeadmSession session) : IStepAction
         await RemoveAsync(api, context, [.. candidates.Where(node => node.IsControlPlane)], cancellationToken);
         // why: workers often survive the loss of the control plane, and reconnect by themselves
         var workers = candidates.Where(node => !node.IsControlPlane).ToList();
-        var alive = await session.PollAsync(
+        var alive = await new Poll(session.Clock, Heartbeats.Grace).UntilAsync(
             () => Heartbeats.ReadAsync(api, context.Plan, cancellationToken),
             nodes => workers.TrueForAll(node => nodes.Contains(node.Name)),
-            Heartbeats.Grace,
             cancellationToken
         );
         var silent = workers.FindAll(node => !alive.Contains(node.Name));

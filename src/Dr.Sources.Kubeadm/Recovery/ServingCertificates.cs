@@ -75,7 +75,7 @@ internal sealed class ServingCertificates(KubeadmSession session, ApiClient api)
                 },
             },
         };
-        await session.PollAsync(
+        await new Poll(session.Clock, s_timeout).UntilAsync(
             async () =>
             {
                 var requests = await api.ListAsync(s_requests, request => request, cancellationToken);
@@ -92,7 +92,6 @@ internal sealed class ServingCertificates(KubeadmSession session, ApiClient api)
                 return await host.RunAsync(HostCommand.Shell(Script), cancellationToken);
             },
             result => result.Succeeded,
-            s_timeout,
             cancellationToken
         );
     }

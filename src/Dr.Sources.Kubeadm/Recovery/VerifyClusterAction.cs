@@ -62,10 +62,9 @@ internal sealed class VerifyClusterAction(KubeadmSession session) : IStepAction
     {
         var (expected, running) = (Expect(context), new RunningPods(api));
         var (changed, reported) = (session.Clock.GetTimestamp(), "");
-        return await session.PollAsync(
+        return await new Poll(session.Clock, session.Settings.ReadyTimeout).UntilAsync(
             () => ReadAsync(api, context.Plan, expected, running, cancellationToken),
             IsFinal,
-            session.Settings.ReadyTimeout,
             cancellationToken
         );
 

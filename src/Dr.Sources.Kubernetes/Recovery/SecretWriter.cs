@@ -162,16 +162,12 @@ internal sealed class SecretWriter(ApiClient client, ObjectsInventory inventory)
 
         secret.RemoveWithin("data", "token", "ca.crt", "namespace");
         secret.ObjectAt("metadata")!.RemoveWithin("annotations", AccountUid);
-        var (found, startedAt) = (
-            (JsonObject?)await CreateAsync(name, secret, cancellationToken),
-            client.Clock.GetTimestamp()
+        await CreateAsync(name, secret, cancellationToken);
+        var found = await new Poll(client.Clock, s_tokenTimeout, s_pause).UntilAsync(
+            () => client.FindAsync(name, cancellationToken),
+            written => written.At("data", "token") is not null,
+            cancellationToken
         );
-        while (found.At("data", "token") is null && client.Clock.GetElapsedTime(startedAt) < s_tokenTimeout)
-        {
-            await Task.Delay(s_pause, client.Clock, cancellationToken);
-            found = await client.FindAsync(name, cancellationToken);
-        }
-
         return found.At("data", "token") is null
             ? Refused(
                 name,

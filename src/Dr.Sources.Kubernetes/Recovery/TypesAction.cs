@@ -49,9 +49,9 @@ internal sealed class TypesAction(TargetCluster target, TimeProvider clock) : IS
         CancellationToken cancellationToken
     )
     {
-        var startedAt = clock.GetTimestamp();
+        var poll = new Poll(clock, s_timeout, s_pause);
         var open = definitions.Where(definition => !result.NotWritten.Contains($"{definition.Name}")).ToList();
-        while (open.Count > 0)
+        do
         {
             var waiting = new List<StagedObject>();
             foreach (var one in open)
@@ -64,13 +64,7 @@ internal sealed class TypesAction(TargetCluster target, TimeProvider clock) : IS
             }
 
             open = waiting;
-            if (open.Count == 0 || clock.GetElapsedTime(startedAt) > s_timeout)
-            {
-                break;
-            }
-
-            await Task.Delay(s_pause, clock, cancellationToken);
-        }
+        } while (open.Count > 0 && await poll.NextAsync(cancellationToken));
 
         return
         [

@@ -14,7 +14,6 @@ internal sealed class WaitAction(TargetCluster target, TimeProvider clock) : ISt
 {
     // A container without a readiness probe is ready from its start until it crashes.
     private static readonly TimeSpan s_stable = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
     // Events have the time of another machine, in whole seconds.
     private static readonly TimeSpan s_clockSkew = TimeSpan.FromMinutes(1);
@@ -72,11 +71,11 @@ internal sealed class WaitAction(TargetCluster target, TimeProvider clock) : ISt
         CancellationToken cancellationToken
     )
     {
-        var (started, reported) = (clock.GetTimestamp(), "");
+        var poll = new Poll(clock, limit) { Progress = context.Report };
         var readySince = new Dictionary<string, TimeSpan>();
         while (true)
         {
-            var now = clock.GetElapsedTime(started);
+            var now = poll.Elapsed;
             var all = await reader.ReadAsync(cancellationToken);
             readySince = all.Where(workload => workload.Problem is null)
                 .ToDictionary(workload => workload.Name, workload => readySince.GetValueOrDefault(workload.Name, now));
@@ -88,12 +87,8 @@ internal sealed class WaitAction(TargetCluster target, TimeProvider clock) : ISt
                 return Summarize(all, stable);
             }
 
-            if (Describe(all) is var text && text != reported)
-            {
-                context.Report(reported = text);
-            }
-
-            await Task.Delay(s_interval, clock, cancellationToken);
+            poll.Report(Describe(all));
+            await poll.PauseAsync(cancellationToken);
         }
     }
 

@@ -179,18 +179,18 @@ internal sealed class RouteProof(
         CancellationToken cancellationToken
     )
     {
-        var startedAt = clock.GetTimestamp();
+        var poll = new Poll(clock, balancer.Within, s_pause);
         while (true)
         {
             var before = clock.GetTimestamp();
             var answer = await client.AskAsync(true, route.Host, _path, cancellationToken);
             var asked = new Asked(answer, EchoAnswer.Find(answer, word), clock.GetElapsedTime(before));
-            if (isEnough(asked) || (clock.GetElapsedTime(startedAt) > balancer.Within && !isOnItsWay()))
+            if (isEnough(asked) || (poll.IsOver && !isOnItsWay()))
             {
                 return asked;
             }
 
-            await Task.Delay(s_pause, clock, cancellationToken);
+            await poll.PauseAsync(cancellationToken);
         }
     }
 

@@ -127,7 +127,7 @@ internal sealed class StartServicesAction(HostSet hosts, TimeProvider clock) : I
     private async Task AwaitAsync(HostEntry entry, ServiceGroup group, CancellationToken cancellationToken)
     {
         using var probe = new ReadinessProbe();
-        var startedAt = clock.GetTimestamp();
+        var poll = new Poll(clock, group.Within, s_pause);
         var (checks, before) = (0, "");
         while (true)
         {
@@ -141,13 +141,10 @@ internal sealed class StartServicesAction(HostSet hosts, TimeProvider clock) : I
                 return;
             }
 
-            if (isFinal || clock.GetElapsedTime(startedAt) > group.Within)
+            if (isFinal || !await poll.NextAsync(cancellationToken))
             {
-                var waited = clock.GetElapsedTime(startedAt);
-                throw await NotReadyAsync(entry, group, answer, failed, waited, cancellationToken);
+                throw await NotReadyAsync(entry, group, answer, failed, poll.Elapsed, cancellationToken);
             }
-
-            await Task.Delay(s_pause, clock, cancellationToken);
         }
     }
 

@@ -15,8 +15,6 @@ internal static class LongQueryGuard
     private const long Slow = 1;
     private static readonly string[] s_busy = ["Query", "Execute", "Fetch", "Long Data", "Field List"];
 
-    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
-
     /// <summary>Whether a statement has been running for a second or more.</summary>
     public static async Task<bool> IsBusyAsync(MySqlSession session, CancellationToken cancellationToken) =>
         (await SlowestAsync(session, cancellationToken))?.Number("Time") >= Slow;
@@ -30,7 +28,7 @@ internal static class LongQueryGuard
         CancellationToken cancellationToken
     )
     {
-        var startedAt = clock.GetTimestamp();
+        var poll = new Poll(clock, options.LongestQuery);
         while (await SlowestAsync(session, cancellationToken) is { } slowest)
         {
             var seconds = slowest.Number("Time") ?? 0;
@@ -40,12 +38,10 @@ internal static class LongQueryGuard
             }
 
             // The time limit is for servers that always have a slow statement, but never one that is too long.
-            if (seconds < Slow || clock.GetElapsedTime(startedAt) > options.LongestQuery)
+            if (seconds < Slow || !await poll.NextAsync(cancellationToken))
             {
                 return;
             }
-
-            await Task.Delay(s_pause, clock, cancellationToken);
         }
     }
 

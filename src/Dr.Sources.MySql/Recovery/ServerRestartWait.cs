@@ -7,7 +7,6 @@ namespace Dr.Sources.MySql.Recovery;
 internal sealed class ServerRestartWait(TargetServer server, Action<string> report, TimeProvider clock)
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(3);
-    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
     private int _count;
 
     /// <summary>How often the server has been found unreachable.</summary>
@@ -18,7 +17,7 @@ internal sealed class ServerRestartWait(TargetServer server, Action<string> repo
     public async Task EndAsync(CancellationToken cancellationToken)
     {
         var isFirst = Interlocked.Increment(ref _count) == 1;
-        var startedAt = clock.GetTimestamp();
+        var poll = new Poll(clock, s_timeout);
         for (var isReported = !isFirst; ; isReported = true)
         {
             try
@@ -29,7 +28,7 @@ internal sealed class ServerRestartWait(TargetServer server, Action<string> repo
             }
             catch (DatabaseException exception) when (IsAway(exception))
             {
-                if (clock.GetElapsedTime(startedAt) > s_timeout)
+                if (poll.IsOver)
                 {
                     throw StaysAway(exception);
                 }
@@ -39,7 +38,7 @@ internal sealed class ServerRestartWait(TargetServer server, Action<string> repo
                     report($"waiting for the server: {exception.Message}");
                 }
 
-                await Task.Delay(s_pause, clock, cancellationToken);
+                await poll.PauseAsync(cancellationToken);
             }
         }
     }

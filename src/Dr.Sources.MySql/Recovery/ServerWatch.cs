@@ -104,10 +104,10 @@ internal sealed class ServerWatch(IStepAction action, TargetServer server, TimeP
         var question = session.Flavour.IsMariaDb
             ? "SELECT 1 FROM information_schema.PROCESSLIST WHERE STATE LIKE 'Waiting for someone to free space%'"
             : $"SELECT 1 FROM performance_schema.error_log WHERE LOGGED > {Sql.Text(_started.Text("now"))} AND DATA LIKE 'Disk is full writing%' LIMIT 1";
-        var (committing, startedAt) = ((string?)null, 0L);
-        while (committing is null || clock.GetElapsedTime(startedAt) < s_longestCommit)
+        var (committing, poll) = ((string?)null, new Poll(clock, s_longestCommit, s_interval));
+        while (committing is null || !poll.IsOver)
         {
-            await Task.Delay(s_interval, clock, cancellationToken);
+            await poll.PauseAsync(cancellationToken);
             if (await AskAsync(session, question, cancellationToken) is [_, ..])
             {
                 return "the server's disk is full: it is waiting for free space";
@@ -116,7 +116,8 @@ internal sealed class ServerWatch(IStepAction action, TargetServer server, TimeP
             var oldest = session.Flavour.IsMariaDb ? null : await OldestCommitAsync(session, cancellationToken);
             if (oldest != committing)
             {
-                (committing, startedAt) = (oldest, clock.GetTimestamp());
+                committing = oldest;
+                poll.Restart();
             }
         }
 

@@ -61,11 +61,10 @@ internal sealed class MountedCopy(VolumeOptions options, SourceContext context, 
         }
 
         using var api = await options.ConnectAsync(context, cancellationToken);
-        var (tried, clock) = (new List<ClusterPod>(), context.Clock);
-        var waitUntil = clock.GetUtcNow() + (surveyed.Any(pod => pod.IsRunning) ? s_replacement : TimeSpan.Zero);
+        var (tried, poll) = (new List<ClusterPod>(), ForReplacement(surveyed.Any(pod => pod.IsRunning)));
         while (tried.Count < MaxPods)
         {
-            var isWaiting = clock.GetUtcNow() < waitUntil;
+            var isWaiting = !poll.IsOver;
             var pod = InOrder(await ClusterStorage.ReadUsersAsync(api, claim, null, cancellationToken), wanted.Earlier)
                 .Where(pod => (pod.IsRunning || !isWaiting) && !tried.Exists(other => other.Uid == pod.Uid))
                 .OrderBy(pod => tried.Exists(other => other.Node == pod.Node))
@@ -79,7 +78,7 @@ internal sealed class MountedCopy(VolumeOptions options, SourceContext context, 
                     break;
                 }
 
-                await Task.Delay(s_interval, clock, cancellationToken);
+                await poll.PauseAsync(cancellationToken);
                 continue;
             }
 
@@ -90,12 +89,13 @@ internal sealed class MountedCopy(VolumeOptions options, SourceContext context, 
                 break;
             }
 
-            waitUntil =
-                clock.GetUtcNow()
-                + (await HasEndedAsync(api, claim, pod, cancellationToken) ? s_replacement : TimeSpan.Zero);
+            poll = ForReplacement(await HasEndedAsync(api, claim, pod, cancellationToken));
         }
 
         return result;
+
+        Poll ForReplacement(bool isExpected) =>
+            new(context.Clock, isExpected ? s_replacement : TimeSpan.Zero, s_interval);
     }
 
     private static async Task<bool> HasEndedAsync(

@@ -114,15 +114,16 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, No
         }
 
         var (own, end) = (_stopped!.Value, primary._stopped!.Value.Wal.SegmentEnd);
-        var started = node.Clock.GetTimestamp();
-        while (await PositionAsync("receive", cancellationToken) < end)
+        var poll = new Poll(node.Clock, s_replication, s_interval);
+        if (
+            await poll.UntilAsync(
+                () => PositionAsync("receive", cancellationToken),
+                received => !(received < end),
+                cancellationToken
+            ) < end
+        )
         {
-            if (node.Clock.GetElapsedTime(started) > s_replication)
-            {
-                return;
-            }
-
-            await Task.Delay(s_interval, node.Clock, cancellationToken);
+            return;
         }
 
         _stopped = own with { Wal = own.Wal with { End = Math.Max(own.Wal.End, end) } };

@@ -9,7 +9,7 @@ using Dr.Sources.Volumes.Format;
 namespace Dr.Sources.Volumes.Recovery;
 
 /// <summary>A pod that does nothing but make a kubelet mount a claim. It has no privileges and no token.</summary>
-internal sealed class HelperPod(ApiClient api, VolumeObjects objects, ObjectName name, string claim)
+internal sealed class HelperPod(ApiClient api, ObjectName name, string claim)
 {
     private static readonly TimeSpan s_removal = TimeSpan.FromMinutes(5);
 
@@ -29,10 +29,9 @@ internal sealed class HelperPod(ApiClient api, VolumeObjects objects, ObjectName
         var content = Content(await nodes.FindImageAsync(), nodes.Allowed, nodes.PreferredFor(snapshot));
         await api.CreateAsync(name.Type, name.Namespace, DrJson.ToBytes(content), ApiWrite.Plain, cancellationToken);
         var reported = "";
-        var pod = await objects.PollAsync(
+        var pod = await new Poll(api.Clock, timeout).UntilAsync(
             () => api.FindAsync(name, cancellationToken),
             IsFinal,
-            timeout,
             cancellationToken
         );
         return pod is not null && ClusterPod.Of(pod) is { IsRunning: true } running
@@ -57,10 +56,9 @@ internal sealed class HelperPod(ApiClient api, VolumeObjects objects, ObjectName
     {
         await RequestRemovalAsync(cancellationToken);
         if (
-            await objects.PollAsync(
+            await new Poll(api.Clock, s_removal).UntilAsync(
                 () => api.FindAsync(name, cancellationToken),
                 found => found is null,
-                s_removal,
                 cancellationToken
             )
             is not null

@@ -77,10 +77,9 @@ internal sealed class VolumeHandover(ApiClient api, VolumeObjects objects, Objec
             );
             // The driver needs the object to detach the volume from the helper pod's node.
             if (
-                await objects.PollAsync(
+                await new Poll(api.Clock, s_detachment).UntilAsync(
                     () => objects.ListAttachmentsAsync(volume, cancellationToken),
                     found => found.Count == 0,
-                    s_detachment,
                     cancellationToken
                 )
                 is [var left, ..]

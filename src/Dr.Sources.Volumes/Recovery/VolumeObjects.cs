@@ -28,23 +28,6 @@ internal sealed class VolumeObjects(ApiClient api, string folder)
     public static ObjectName ClaimOf(string claim) =>
         new(ClusterStorage.ClaimType, claim.Split('/')[0], claim.Split('/')[1]);
 
-    /// <summary>Reads until the value is as wanted, or the time is over.</summary>
-    public async Task<T> PollAsync<T>(
-        Func<Task<T>> read,
-        Func<T, bool> isDone,
-        TimeSpan timeout,
-        CancellationToken cancellationToken
-    )
-    {
-        for (var started = api.Clock.GetTimestamp(); ; await Task.Delay(s_interval, api.Clock, cancellationToken))
-        {
-            if (await read() is var value && (isDone(value) || api.Clock.GetElapsedTime(started) >= timeout))
-            {
-                return value;
-            }
-        }
-    }
-
     public Task SaveAsync(JsonObject volume, CancellationToken cancellationToken) =>
         new LocalHost("this machine", api.Clock).PutAsync(
             FileOf(volume.TextAt("metadata", "name")!),
@@ -135,7 +118,12 @@ internal sealed class VolumeObjects(ApiClient api, string folder)
         ObjectName name,
         Func<JsonObject?, bool> isDone,
         CancellationToken cancellationToken
-    ) => PollAsync(() => api.FindAsync(name, cancellationToken), isDone, s_binding, cancellationToken);
+    ) =>
+        new Poll(api.Clock, s_binding, s_interval).UntilAsync(
+            () => api.FindAsync(name, cancellationToken),
+            isDone,
+            cancellationToken
+        );
 
     private string FileOf(string volume) => Path.Combine(folder, $"volume-{volume}.json");
 }
