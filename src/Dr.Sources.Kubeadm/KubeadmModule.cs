@@ -1,5 +1,6 @@
 using Dr.Findings;
 using Dr.Infrastructure.Yaml;
+using Dr.LiveCluster.Verification;
 using Dr.Manifests;
 using Dr.Modules.Browsing;
 using Dr.Modules.Restores;
@@ -7,6 +8,7 @@ using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Kubeadm.Capture;
+using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Kubeadm.Planning;
 using Dr.Sources.Kubeadm.Recovery;
 
@@ -65,6 +67,9 @@ public sealed class KubeadmModule : ISourceModule
 
     public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) => [new KubeadmRestore(setup)];
 
+    public ClusterLogin? FindLogin(Inventory inventory, TimeProvider clock) =>
+        inventory.Kubeadm is null ? null : stop => AdministratorLogin.ConnectAsync(inventory, clock, stop);
+
     public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) => new BundleBrowser(source, Name);
 
     public SourceVerdict? Evaluate(Manifest manifest, RestorePlan plan, RestoreReport report) =>
@@ -75,7 +80,7 @@ public sealed class KubeadmModule : ISourceModule
     public IEnumerable<ReportLines> Describe(RestoreReport report) =>
         report.Kubeadm is { } kubeadm ? [new(Name, Lines(kubeadm))] : [];
 
-    private static IEnumerable<(string, string)> Lines(KubeadmObservation kubeadm) =>
+    private static IEnumerable<(string, string)> Lines(ClusterObservation kubeadm) =>
         [
             ("control plane", $"{kubeadm.ControlPlanePods} pods ready"),
             ("nodes", $"{kubeadm.Nodes} ready, with a fresh heartbeat"),

@@ -16,7 +16,6 @@ public sealed partial class SharedCodeTests
         ("Dr.Modules/Measurements/", "the hardware requirements are those of etcd, and their JSON names say so"),
         ("Dr.Modules/Restores/IHostMeasurer.cs", "new hosts are compared with the captured etcd members"),
         ("Dr.Modules/Restores/RestoreSource.cs", "a plain file holds one part, and its format decides which"),
-        ("Dr.Modules/Restores/RestoredVolumes.cs", "volumes report to the part that verifies the cluster"),
         ("Dr.Modules/Topology/", "the names of parts, and the etcd members and key hosts that several modules read"),
     ];
 

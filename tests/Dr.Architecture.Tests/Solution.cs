@@ -27,6 +27,7 @@ internal static class Solution
         [Core],
         [Infrastructure],
         [Modules],
+        [Assembly.Load("Dr.LiveCluster")],
         Sources,
         [Assembly.Load("Dr.EtcdObjects")],
         [Application],

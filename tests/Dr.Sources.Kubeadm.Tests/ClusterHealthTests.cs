@@ -1,5 +1,7 @@
-using Dr.Modules.Workloads;
-using Dr.Sources.Kubeadm.Recovery;
+using Dr.LiveCluster.Rebuild;
+using Dr.LiveCluster.Verification;
+using Dr.LiveCluster.Workloads;
+using Dr.Sources.Kubeadm.Model;
 
 namespace Dr.Sources.Kubeadm.Tests;
 
@@ -53,7 +55,10 @@ public sealed class ClusterHealthTests
     public void A_control_plane_pod_that_is_missing_stale_or_failing_is_reported()
     {
         var health = new ClusterHealth(
-            new ExpectedCluster(["a"], ["a"], [], [], s_restore, ChecksAllNodes: true),
+            new ExpectedCluster(["a"], ["a"], [], [], s_restore, ChecksAllNodes: true)
+            {
+                Components = StaticPod.Components,
+            },
             new Dictionary<string, string?> { ["a"] = null },
             new HashSet<string> { "a" },
             [Pod("etcd-a", 1, "CrashLoopBackOff"), Pod("kube-apiserver-a", 1, null), Pod("kube-scheduler-a", -1, null)],

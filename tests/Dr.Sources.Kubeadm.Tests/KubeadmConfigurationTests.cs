@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Dr.LiveCluster.Nodes;
 using Dr.Recovery;
 using Dr.Setup.Inventories;
 using Dr.Sources.Kubeadm.Model;

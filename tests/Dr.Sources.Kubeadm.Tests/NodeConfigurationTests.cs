@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KeyMaterial;
+using Dr.LiveCluster.Nodes;
 using Dr.Recovery;
 using Dr.Sources.Kubeadm.Capture;
 using Dr.Sources.Kubeadm.Model;

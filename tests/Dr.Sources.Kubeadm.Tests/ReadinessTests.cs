@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Dr.Modules.Workloads;
+using Dr.LiveCluster.Workloads;
 
 namespace Dr.Sources.Kubeadm.Tests;
 

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KeyMaterial;
+using Dr.LiveCluster.Nodes;
 using Dr.Sources.Kubeadm.Model;
 
 namespace Dr.Sources.Kubeadm.Tests;

@@ -1,5 +1,6 @@
 using System.Text;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.LiveCluster.Rebuild;
 using Dr.Sources.Kubeadm.Recovery;
 using Dr.Testing.Servers;
 
@@ -42,8 +43,16 @@ public sealed class WebhookExemptionTests(SharedApiServer shared)
         await AwaitAsync(passes: false);
 
         // Twice, as after a kill.
-        await exemption.BeginAsync(await exemption.ListAsync(Cancellation), Cancellation);
-        await exemption.BeginAsync(await exemption.ListAsync(Cancellation), Cancellation);
+        await exemption.BeginAsync(
+            await exemption.ListAsync(Cancellation),
+            JoinNodeAction.BootstrapGroup,
+            Cancellation
+        );
+        await exemption.BeginAsync(
+            await exemption.ListAsync(Cancellation),
+            JoinNodeAction.BootstrapGroup,
+            Cancellation
+        );
 
         await AwaitAsync(passes: true);
         Assert.False(await PassesAsync("system:kube-controller-manager", "exempt-shop"));

@@ -36,7 +36,7 @@ public sealed class ReconcilersTests
     private static Reconcilers Find(string metadata)
     {
         var (found, content) = (new Reconcilers(), new JsonObject { ["metadata"] = JsonNode.Parse(metadata) });
-        found.Note(new ObjectName(CoreTypes.Services, "shop", "web"), content, OwnerReference.Of(content));
+        found.Note(new ObjectName(ApiTypes.Services, "shop", "web"), content, OwnerReference.Of(content));
         return found;
     }
 }

@@ -26,7 +26,7 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
     private IReadOnlyList<IRestorePart> AllParts =>
         field ??= [
             .. Modules
-                .SelectMany(module => module.Parts(setup with { HostMeasurer = HostMeasurer }))
+                .SelectMany(module => module.Parts(setup with { HostMeasurer = HostMeasurer, FindLogin = FindLogin }))
                 .OrderBy(part => Catalog[part.Name].Order),
         ];
 
@@ -267,6 +267,9 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
 
         return inventory;
     }
+
+    private ClusterLogin? FindLogin(Inventory inventory) =>
+        Modules.Select(module => module.FindLogin(inventory, setup.Clock)).FirstOrDefault(login => login is not null);
 
     private bool UseHosts(IReadOnlyList<string> names) => names.Any(name => Catalog[name].UsesHosts);
 

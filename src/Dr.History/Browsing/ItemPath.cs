@@ -1,4 +1,5 @@
 using Dr.Errors;
+using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Topology;
 using Dr.Sources.Kubernetes.Comparison;
@@ -32,7 +33,7 @@ public sealed record ItemPath(string Part, string Name)
             {
                 Name = $"{(kind.Length == 0 ? ObjectNames.AnyKind : kind)}/{space}",
             },
-            (RestoreParts.Objects, [var kind, var name]) when !KubectlNames.Is(CoreTypes.Namespaces, kind) => this with
+            (RestoreParts.Objects, [var kind, var name]) when !KubectlNames.Is(ApiTypes.Namespaces, kind) => this with
             {
                 Name = $"{kind}/{space}/{name}",
             },
@@ -53,7 +54,7 @@ public sealed record ItemPath(string Part, string Name)
         if (
             Part == RestoreParts.Objects
             && Name.Split('/') is [var kind, .. var rest]
-            && KubectlNames.Is(CoreTypes.Secrets, kind)
+            && KubectlNames.Is(ApiTypes.Secrets, kind)
         )
         {
             return new DrException(

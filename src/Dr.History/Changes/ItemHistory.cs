@@ -117,11 +117,7 @@ internal sealed class ItemHistory(ISourceModule module, string query, string scr
             let segments = item.Key.Split('/')
             let name = new ObjectName(types[segments[0]], segments.Length == 3 ? segments[1] : null, segments[^1])
             where _selection.Covers(name, null)
-            select new Item(
-                item,
-                _selection.Names(name),
-                name.Type == CoreTypes.Namespaces ? name.Name : name.Namespace
-            )
+            select new Item(item, _selection.Names(name), name.Type == ApiTypes.Namespaces ? name.Name : name.Namespace)
         ).ToDictionary(item => item.Stored.Key);
     }
 

@@ -99,7 +99,7 @@ internal sealed class KeyspaceHistory(
             {
                 Interval = interval,
                 After = offset,
-                Namespace = item.Object?.Type == CoreTypes.Namespaces ? item.Object.Name : item.Object?.Namespace,
+                Namespace = item.Object?.Type == ApiTypes.Namespaces ? item.Object.Name : item.Object?.Namespace,
                 IsNamed = item.IsNamed,
                 IsRoutine =
                     item.IsRoutine

@@ -12,7 +12,7 @@ internal sealed class ObjectKeys(IReadOnlyList<ResourceType> types)
 {
     private readonly ILookup<string, ResourceType> _byKind = types.ToLookup(type => type.Kind);
     private readonly ILookup<string, ResourceType> _byPlace = (
-        from type in types.Append(CoreTypes.Secrets)
+        from type in types.Append(ApiTypes.Secrets)
         from place in StoredType.Places(type.Name)
         select (place, type)
     ).ToLookup(pair => pair.place, pair => pair.type);

@@ -151,10 +151,7 @@ internal sealed class ObjectSandbox(Func<Task<Sandbox>> open, ClusterOptions opt
     private static async Task AwaitCustomTypesAsync(ApiClient client, CancellationToken cancellationToken)
     {
         var custom = new CustomTypes();
-        await new ObjectList(
-            client,
-            new("apiextensions.k8s.io", "v1", "CustomResourceDefinition", "customresourcedefinitions", false)
-        ).SelectAsync(
+        await new ObjectList(client, ApiTypes.Definitions).SelectAsync(
             definition =>
             {
                 if (definition.ListAt("spec", "versions").Any(version => version.IsTrueAt("served")))

@@ -3,6 +3,7 @@ using Dr.Application.Configuration;
 using Dr.Application.Continuous;
 using Dr.Errors;
 using Dr.EtcdObjects.Comparison;
+using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Sources.Etcd.Browsing;
@@ -119,7 +120,7 @@ internal sealed class StoredObjects(ObjectSandbox sandbox, string scratch)
                     && namespaces?.Contains(space) != false
                 )
                 {
-                    values.Add(new(new(CoreTypes.Secrets, space, name), key, value.ToArray()));
+                    values.Add(new(new(ApiTypes.Secrets, space, name), key, value.ToArray()));
                 }
             },
             cancellationToken

@@ -1,3 +1,4 @@
+using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Model;
 
@@ -107,7 +108,7 @@ internal sealed class MistakeSearch(Timeline timeline, int item, ObjectSelection
         spaces.UnionWith(run.SelectMany(root => inScope[root]).Select(removal => removal.Last.Space));
         // A user who names one object of a deleted namespace has not asked for the namespace.
         var members = run.SelectMany(root =>
-                isWhole && root.Last.Name.Type != CoreTypes.Namespaces && spaces.Contains(root.Last.Space)
+                isWhole && root.Last.Name.Type != ApiTypes.Namespaces && spaces.Contains(root.Last.Space)
                     ? root.Tree
                     : inScope[root].SelectMany(removal => removal.Tree)
             )

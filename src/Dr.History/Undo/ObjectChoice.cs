@@ -1,3 +1,4 @@
+using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Planning;
 
@@ -110,7 +111,7 @@ internal sealed class ObjectChoice(Timeline timeline, bool isCopy = false)
     // The volume of a claim is decided together with the claim.
     private void Add(ObjectState state, int item, int order)
     {
-        if (state.Facts!.Items.Contains(item) || (!isCopy && state.Name.Type != CoreTypes.Volumes))
+        if (state.Facts!.Items.Contains(item) || (!isCopy && state.Name.Type != ApiTypes.Volumes))
         {
             Add(state, state.Facts.Items.Count > 0 ? ObjectRole.Selected : ObjectRole.Related, order);
         }
@@ -199,7 +200,7 @@ internal sealed class ObjectChoice(Timeline timeline, bool isCopy = false)
         }
         else if (
             isWanted
-            && removal.Last.Name.Type == CoreTypes.Claims
+            && removal.Last.Name.Type == ApiTypes.Claims
             && !removal.Return.Facts!.IsRestored
             && timeline.IsAliveAtEnd(key)
             && !(Objects.GetValueOrDefault(key)?.State.Order <= removal.Last.Order)

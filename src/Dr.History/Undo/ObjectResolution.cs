@@ -2,6 +2,7 @@ using Dr.Errors;
 using Dr.History.Browsing;
 using Dr.History.Changes;
 using Dr.History.Decoding;
+using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
@@ -186,7 +187,7 @@ public sealed class ObjectResolution : IDisposable
     private HistoryChange StartOf(ItemPath item, Mistake mistake)
     {
         var first = mistake.First;
-        if (first is { IsCompared: false, Facts.Lock: not null } && first.Last.Name.Type == CoreTypes.Namespaces)
+        if (first is { IsCompared: false, Facts.Lock: not null } && first.Last.Name.Type == ApiTypes.Namespaces)
         {
             throw new DrException(
                 ErrorCode.Usage,

@@ -38,7 +38,7 @@ internal sealed class ObjectState(ObjectName name, string key, StateFacts? facts
     public (ObjectVersion Version, ValueSpool.Place Place) Value { get; set; }
 
     /// <summary>Its namespace, or its name if it is one.</summary>
-    public string? Space => Name.Type == CoreTypes.Namespaces ? Name.Name : Name.Namespace;
+    public string? Space => Name.Type == ApiTypes.Namespaces ? Name.Name : Name.Namespace;
 
     /// <summary>It exists, and nothing announces its removal.</summary>
     public bool IsAlive => Facts is { IsTerminating: false, Record: not { IsRemoval: true } };

@@ -1,5 +1,6 @@
 using Dr.EtcdObjects.Comparison;
 using Dr.History.Decoding;
+using Dr.Infrastructure.KubernetesApi;
 using Dr.Segments;
 using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Model;
@@ -19,7 +20,7 @@ internal sealed class ResolvedList(ObjectChoice choice, StateDecoder decoder, Ob
     public ResolvedObjects Create()
     {
         var services = new ServicesWithSelector();
-        foreach (var chosen in choice.Objects.Values.Where(chosen => chosen.State.Name.Type == CoreTypes.Services))
+        foreach (var chosen in choice.Objects.Values.Where(chosen => chosen.State.Name.Type == ApiTypes.Services))
         {
             services.Note(decoder.Find(chosen.State) ?? []);
         }
@@ -51,7 +52,7 @@ internal sealed class ResolvedList(ObjectChoice choice, StateDecoder decoder, Ob
         var (state, isWanted) = (chosen.State, chosen.Role is ObjectRole.Selected or ObjectRole.Related);
         if (decoder.Find(state) is not { } content)
         {
-            if (isWanted && state.Name.Type == CoreTypes.Secrets && state.Facts!.Lock is { } key)
+            if (isWanted && state.Name.Type == ApiTypes.Secrets && state.Facts!.Lock is { } key)
             {
                 _locks.Add(key);
             }

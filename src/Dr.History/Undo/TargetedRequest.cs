@@ -28,8 +28,8 @@ public sealed record TargetedRequest(ItemRequest Options)
             .. Items.Select(item => item.Part).Distinct(),
             .. WithFiles
             && (
-                Selection?.MayCover(CoreTypes.Claims) == true
-                || Resolved?.Objects.Any(item => item.Version.Kind == CoreTypes.Claims.Kind) == true
+                Selection?.MayCover(ApiTypes.Claims) == true
+                || Resolved?.Objects.Any(item => item.Version.Kind == ApiTypes.Claims.Kind) == true
             )
                 ? [RestoreParts.Volumes]
                 : Array.Empty<string>(),

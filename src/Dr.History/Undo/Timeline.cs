@@ -1,3 +1,4 @@
+using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Order;
 using Dr.Sources.Kubernetes.Selection;
@@ -154,7 +155,7 @@ internal sealed class Timeline
     private static IEnumerable<string> RolesOf(Removal removal) =>
         [
             $"uid {removal.Facts.Uid}",
-            .. removal.Last.Name.Type == CoreTypes.Namespaces ? [$"namespace {removal.Last.Name.Name}"]
+            .. removal.Last.Name.Type == ApiTypes.Namespaces ? [$"namespace {removal.Last.Name.Name}"]
             : removal.Last.Name.Type.Name == CustomTypes.Definitions ? [$"type {removal.Last.Name.Name}"]
             : removal.IsUninstall ? [$"release {removal.Start.Facts!.Release}"]
             : Array.Empty<string>(),

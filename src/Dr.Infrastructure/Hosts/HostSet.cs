@@ -2,7 +2,7 @@ using Dr.Recovery;
 
 namespace Dr.Infrastructure.Hosts;
 
-/// <summary>The hosts of an inventory, by name.</summary>
+/// <summary>The hosts of an inventory, by name, and the one way to reach a machine. Nothing connects before the first command.</summary>
 public sealed class HostSet
 {
     private readonly Dictionary<string, IHost> _hosts;
@@ -12,11 +12,16 @@ public sealed class HostSet
     public IHost this[string name] => _hosts[name];
 
     public static HostSet Of(Inventory inventory, TimeProvider clock) =>
-        new(
-            inventory.Hosts.ToDictionary(
-                entry => entry.Name,
-                IHost (entry) =>
-                    entry.Ssh is { } access ? new SshHost(entry.Name, access, clock) : new LocalHost(entry.Name, clock)
-            )
-        );
+        new(inventory.Hosts.ToDictionary(entry => entry.Name, entry => Reach(entry.Name, entry.Ssh, clock)));
+
+    /// <param name="access">Null for this machine.</param>
+    public static IHost Reach(string name, SshAccess? access, TimeProvider clock, string program = "ssh") =>
+        access is null ? new LocalHost(name, clock) : new SshHost(name, access, clock, program);
+
+    /// <summary>A machine that is known by its address only.</summary>
+    /// <param name="address">Null for that of the login.</param>
+    public static IHost Reach(SshAccess login, TimeProvider clock, string? address = null) =>
+        Reach(address ?? login.Address, login with { Address = address ?? login.Address }, clock);
+
+    public static bool IsOverSsh(IHost host) => host is SshHost;
 }

@@ -14,7 +14,7 @@ namespace Dr.Infrastructure.Hosts;
 /// If the connection breaks, the command fails here but may keep running there. Exit code 255 of a command arrives as 254. There is no
 /// terminal: any prompt (a passphrase, an unknown host key, sudo's password) fails with a hint.
 /// </remarks>
-public sealed partial class SshHost(string name, SshAccess access, TimeProvider clock, string program = "ssh") : IHost
+internal sealed partial class SshHost(string name, SshAccess access, TimeProvider clock, string program = "ssh") : IHost
 {
     private const char Mark = '\u0001';
 

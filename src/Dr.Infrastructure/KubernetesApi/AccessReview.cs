@@ -6,14 +6,6 @@ namespace Dr.Infrastructure.KubernetesApi;
 /// <summary>Asks a server whether Dr's account has a permission, without using it.</summary>
 public static class AccessReview
 {
-    private static readonly ResourceType s_type = new(
-        "authorization.k8s.io",
-        "v1",
-        "SelfSubjectAccessReview",
-        "selfsubjectaccessreviews",
-        false
-    );
-
     /// <param name="verb">For example <c>list</c>; <c>*</c> for all.</param>
     /// <param name="group">The API group; empty for the core group.</param>
     /// <param name="space">A namespace; null for all.</param>
@@ -39,11 +31,11 @@ public static class AccessReview
 
         var review = new JsonObject
         {
-            ["apiVersion"] = s_type.ApiVersion,
-            ["kind"] = s_type.Kind,
+            ["apiVersion"] = ApiTypes.AccessReviews.ApiVersion,
+            ["kind"] = ApiTypes.AccessReviews.Kind,
             ["spec"] = new JsonObject { ["resourceAttributes"] = attributes },
         };
-        var request = new ApiRequest("check permissions", HttpMethod.Post, ApiPath.Of(s_type, null))
+        var request = new ApiRequest("check permissions", HttpMethod.Post, ApiPath.Of(ApiTypes.AccessReviews, null))
         {
             Body = JsonSerializer.SerializeToUtf8Bytes(review),
         };

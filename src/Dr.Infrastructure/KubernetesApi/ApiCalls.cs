@@ -6,6 +6,8 @@ namespace Dr.Infrastructure.KubernetesApi;
 /// <summary>Shorthands for reading and changing single objects.</summary>
 public static class ApiCalls
 {
+    public const string KubeSystem = "kube-system";
+
     public static Task<IReadOnlyList<T>> ListAsync<T>(
         this ApiClient api,
         ResourceType type,
@@ -47,4 +49,19 @@ public static class ApiCalls
     /// <summary>The entry of <c>status.conditions</c> with that type.</summary>
     public static JsonNode? Condition(this JsonNode? content, string type) =>
         content.ListAt("status", "conditions").FirstOrDefault(condition => condition.TextAt("type") == type);
+
+    /// <param name="selector">The query parameter <c>labelSelector</c> or <c>fieldSelector</c>, with its value.</param>
+    public static async Task<IList<JsonNode?>> ListPodsAsync(
+        this ApiClient api,
+        string? space,
+        (string, string?) selector,
+        CancellationToken cancellationToken
+    ) =>
+        (
+            await api.GetJsonAsync(
+                "list pods",
+                ApiPath.With(ApiPath.Of(ApiTypes.Pods, space), selector),
+                cancellationToken
+            )
+        ).ListAt("items");
 }

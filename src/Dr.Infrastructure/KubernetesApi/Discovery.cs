@@ -13,14 +13,6 @@ public sealed class Discovery(ApiClient client, bool mayLack = false)
     private const int AtOnce = 8;
     private readonly ConcurrentDictionary<string, bool> _lacking = new(StringComparer.Ordinal);
 
-    private static readonly ResourceType s_apiServices = new(
-        "apiregistration.k8s.io",
-        "v1",
-        "APIService",
-        "apiservices",
-        false
-    );
-
     /// <summary>The aggregated APIs that were down, as <c>group/version</c>.</summary>
     public IReadOnlyList<string> Lacking => [.. _lacking.Keys.Order(StringComparer.Ordinal)];
 
@@ -127,7 +119,7 @@ public sealed class Discovery(ApiClient client, bool mayLack = false)
         }
 
         var version = apiVersion[(apiVersion.IndexOf('/') + 1)..];
-        var service = new ObjectName(s_apiServices, null, $"{version}.{ResourceType.GroupOf(apiVersion)}");
+        var service = new ObjectName(ApiTypes.ApiServices, null, $"{version}.{ResourceType.GroupOf(apiVersion)}");
         if ((await client.FindAsync(service, cancellationToken))?["spec"]?["service"] is null)
         {
             return false;

@@ -1,3 +1,4 @@
+using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Measurements;
 using Dr.Randomness;
 using Dr.Recovery;
@@ -30,6 +31,12 @@ public sealed record RestoreSetup(
     /// <summary>Set by the application, from the module that provides it.</summary>
     public IHostMeasurer? HostMeasurer { get; init; }
 
+    /// <summary>Set by the application: the login of the distribution that an inventory describes, or null.</summary>
+    public Func<Inventory, ClusterLogin?> FindLogin { get; init; } = _ => null;
+
     /// <summary>With the user's choices as a plan has recorded them. A resume has no options.</summary>
     public RestoreSetup For(RestorePlan plan) => this with { Accepted = plan.Accepted, Kind = plan.Kind };
 }
+
+/// <summary>Connects to a cluster as its administrator.</summary>
+public delegate Task<ApiClient> ClusterLogin(CancellationToken cancellationToken);

@@ -83,6 +83,9 @@ public interface ISourceModule
     /// <summary>Null unless it is the module that measures hosts.</summary>
     IHostMeasurer? CreateHostMeasurer(RestoreSetup setup) => null;
 
+    /// <summary>Null unless it is the distribution of the cluster that the inventory describes.</summary>
+    ClusterLogin? FindLogin(Inventory inventory, TimeProvider clock) => null;
+
     /// <summary>Starts empty servers in the sandbox of a proof, and adds them to the inventory. Called only if the point holds the source.</summary>
     Task<Inventory> PrepareProofAsync(ProofContext context, Inventory inventory, CancellationToken cancellationToken) =>
         Task.FromResult(inventory);

@@ -206,7 +206,7 @@ internal sealed class RestoreCommand : DrCommand
         [
             .. items.Select(item =>
                 item is { Part: RestoreParts.Volumes, Name.Length: > 0 }
-                    ? new(RestoreParts.Objects, $"{CoreTypes.Claims.Kind}/{item.Name}")
+                    ? new(RestoreParts.Objects, $"{ApiTypes.Claims.Kind}/{item.Name}")
                 : item is { Part: RestoreParts.MySql, Name: [.. var schema, '.', '*'] } ? item with { Name = schema }
                 : item
             ),

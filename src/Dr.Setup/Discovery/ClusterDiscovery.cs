@@ -3,6 +3,7 @@ using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.LiveCluster.Nodes;
 using Dr.Randomness;
 using Dr.Recovery;
 using Dr.Sources.Kubeadm.Capture;
@@ -21,13 +22,13 @@ internal sealed class ClusterDiscovery(ApiClient api, SshAccess ssh, IRandomSour
     public async Task<DiscoveredCluster> RunAsync(CancellationToken cancellationToken)
     {
         var version = api.Capabilities.Text;
-        var planes = (await api.ListAsync(CoreApi.Nodes, ClusterNode.Of, cancellationToken))
+        var planes = (await api.ListAsync(ApiTypes.Nodes, ClusterNode.Of, cancellationToken))
             .Where(node => node.IsControlPlane)
             .ToList();
         var rancher = Array.Find(["rke2", "k3s"], name => version.Contains($"+{name}", StringComparison.Ordinal));
         if (
             planes.Count == 0
-            || (rancher is null && await api.FindAsync(CoreApi.KubeadmConfig, cancellationToken) is null)
+            || (rancher is null && await api.FindAsync(KubeadmCluster.ConfigMap, cancellationToken) is null)
         )
         {
             return new DiscoveredCluster("unknown", version, [])
@@ -118,7 +119,7 @@ internal sealed class ClusterDiscovery(ApiClient api, SshAccess ssh, IRandomSour
         if (cluster.DataDirectory is not null)
         {
             var pods = await api.ListPodsAsync(
-                CoreApi.KubeSystem,
+                ApiCalls.KubeSystem,
                 ("labelSelector", "component=etcd,tier=control-plane"),
                 cancellationToken
             );
@@ -168,7 +169,7 @@ internal sealed class ClusterDiscovery(ApiClient api, SshAccess ssh, IRandomSour
         };
     }
 
-    private SshHost HostAt(string address) => new(address, ssh with { Address = address }, api.Clock);
+    private IHost HostAt(string address) => HostSet.Reach(ssh, api.Clock, address);
 
     private async Task<DiscoveredCluster> OfRancherAsync(
         DiscoveredCluster found,

@@ -6,13 +6,13 @@ using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Files;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.LiveCluster.Nodes;
 using Dr.Modules.Sources;
 using Dr.Pipelines.Age;
 using Dr.Recovery;
 using Dr.Runs;
 using Dr.Setup.Keys;
 using Dr.Setup.Tools;
-using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Volumes;
 
 namespace Dr.Setup.Discovery;
@@ -115,7 +115,7 @@ public sealed class DiscoverySetup(
         CancellationToken cancellationToken
     ) =>
         [
-            .. (await api.ListAsync(CoreApi.Nodes, ClusterNode.Of, cancellationToken)).Select(node =>
+            .. (await api.ListAsync(ApiTypes.Nodes, ClusterNode.Of, cancellationToken)).Select(node =>
                 new[] { node.Address, node.Name }.OfType<string>().ToList()
             ),
             .. cluster.EtcdEndpoints.Where(_ => cluster.HasEtcdLogin).Select(url => new[] { new Uri(url).IdnHost }),

@@ -3,7 +3,6 @@ using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Json;
-using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Kubernetes.Capture;
 using Dr.Sources.Volumes.Cluster;
 
@@ -12,7 +11,11 @@ namespace Dr.Setup.Discovery;
 /// <summary>Creates the read-only account of <see cref="ExportRole"/> in the cluster, with a token that does not expire.</summary>
 internal static class ExportAccount
 {
-    private static readonly ObjectName s_token = new(CoreApi.Secrets, ExportRole.Namespace, $"{ExportRole.Name}-token");
+    private static readonly ObjectName s_token = new(
+        ApiTypes.Secrets,
+        ExportRole.Namespace,
+        $"{ExportRole.Name}-token"
+    );
 
     public static IReadOnlyList<string> Changes { get; } =
     [

@@ -174,15 +174,8 @@ internal sealed class PackagedService(string file, StoreChoice store, SshAccess 
             try
             {
                 // Without sudo, because the key belongs to the login itself.
-                await new SshHost(
-                    address,
-                    ssh with
-                    {
-                        Address = address,
-                        Sudo = false,
-                    },
-                    environment.Clock
-                ).RequireAsync("add the key", HostCommand.Shell(AuthorizeScript, key), cancellationToken);
+                var host = HostSet.Reach(ssh with { Sudo = false }, environment.Clock, address);
+                await host.RequireAsync("add the key", HostCommand.Shell(AuthorizeScript, key), cancellationToken);
                 return null;
             }
             catch (HostException exception)

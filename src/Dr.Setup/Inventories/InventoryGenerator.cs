@@ -93,11 +93,9 @@ public sealed class InventoryGenerator(SshAccess ssh, TimeProvider clock)
             ? (left, right)
             : (null, text);
         var address = await ResolveAsync(target, cancellationToken);
-        name ??= await new SshHost(target, ssh with { Address = target }, clock).RequireAsync(
-            "read the host name",
-            new HostCommand(["uname", "-n"]),
-            cancellationToken
-        );
+        name ??= await HostSet
+            .Reach(ssh, clock, target)
+            .RequireAsync("read the host name", new HostCommand(["uname", "-n"]), cancellationToken);
         // kubeadm names a node after the host name, in lower case.
         return new NewMachine(name.Trim().ToLowerInvariant(), address, isControlPlane)
         {

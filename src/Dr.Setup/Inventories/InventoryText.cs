@@ -1,4 +1,5 @@
 using Dr.Infrastructure.Wording;
+using Dr.LiveCluster.Nodes;
 using Dr.Manifests;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;

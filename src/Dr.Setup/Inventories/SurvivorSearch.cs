@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Dr.Infrastructure.Hosts;
+using Dr.LiveCluster.Nodes;
 using Dr.Recovery;
 using Dr.Sources.Kubeadm.Model;
 
@@ -49,7 +50,7 @@ internal sealed class SurvivorSearch(SshAccess ssh, TimeProvider clock)
     {
         try
         {
-            var host = new SshHost(node.Address!, ssh with { Address = node.Address! }, clock);
+            var host = HostSet.Reach(ssh, clock, node.Address);
             var result = await host.RunAsync(HostCommand.Shell(Script), cancellationToken);
             using var certificate = result.Succeeded ? X509Certificate2.CreateFromPem(result.Output) : null;
             return certificate?.GetNameInfo(X509NameType.SimpleName, forIssuer: false) == $"system:node:{node.Name}"

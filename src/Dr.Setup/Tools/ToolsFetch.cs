@@ -162,7 +162,7 @@ public sealed class ToolsFetch(DrConfiguration configuration, ClusterOptions clu
                     $"copy {server} from {access.Address}",
                     () =>
                         ProgramDownload.RunAsync(
-                            new SshHost(access.Address, access, environment.Clock),
+                            HostSet.Reach(access, environment.Clock),
                             server,
                             server == Tool.Etcd ? [Tool.Etcdutl, Tool.Etcdctl] : [],
                             cancellationToken

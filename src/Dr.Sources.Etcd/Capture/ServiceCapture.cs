@@ -67,7 +67,7 @@ internal sealed class ServiceCapture(MemberConnections connections, MemberLogins
         {
             try
             {
-                var processes = await EtcdProcess.ListAsync(new SshHost(ssh.Address, ssh, clock), cancellationToken);
+                var processes = await EtcdProcess.ListAsync(HostSet.Reach(ssh, clock), cancellationToken);
                 if (processes.FirstOrDefault(process => IsMember(process.Service, member)) is { } own)
                 {
                     return (own.Service, null);

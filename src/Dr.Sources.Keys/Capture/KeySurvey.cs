@@ -83,7 +83,7 @@ internal sealed class KeySurvey(
     private IHost HostOf(KeyBundle bundle)
     {
         var host = options.Hosts.First(host => host.Name == bundle.Host);
-        return host.Ssh is { } access ? new SshHost(host.Name, access, clock, ssh) : new LocalHost(host.Name, clock);
+        return HostSet.Reach(host.Name, host.Ssh, clock, ssh);
     }
 
     // A symlinked folder is captured as a link, without the keys in it.

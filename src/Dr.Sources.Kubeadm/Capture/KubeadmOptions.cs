@@ -23,8 +23,8 @@ public sealed record KubeadmOptions(IReadOnlyList<SshAccess> ControlPlanes, IRea
     ) =>
         new KubeadmReader(clock, random)
         {
-            Login = address => new SshHost(address, ControlPlanes[0] with { Address = address, HostKey = null }, clock),
-        }.ReadAsync([.. ControlPlanes.Select(access => new SshHost(access.Address, access, clock))], cancellationToken);
+            Login = address => HostSet.Reach(ControlPlanes[0] with { HostKey = null }, clock, address),
+        }.ReadAsync([.. ControlPlanes.Select(access => HostSet.Reach(access, clock))], cancellationToken);
 
     public string Name => RestoreParts.Kubeadm;
 

@@ -7,6 +7,8 @@ using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
+using Dr.LiveCluster.Nodes;
+using Dr.LiveCluster.Workloads;
 using Dr.Randomness;
 using Dr.Sources.Kubeadm.Model;
 
@@ -56,7 +58,7 @@ public sealed class KubeadmReader(TimeProvider clock, IRandomSource random)
     // The certificate comes from the captured authority, so an answer also proves that the files belong to this cluster.
     private async Task<KubeadmCluster> ReadClusterAsync(ControlPlaneFiles files, CancellationToken cancellationToken)
     {
-        using var api = await CoreApi.ConnectAsync(
+        using var api = await AdministratorLogin.ConnectAsync(
             files.Address,
             files.ApiCredentials(s_certificateLifetime, clock, random),
             clock,
@@ -64,7 +66,7 @@ public sealed class KubeadmReader(TimeProvider clock, IRandomSource random)
         );
         var configuration = await ReadConfigMapAsync(
             api,
-            CoreApi.KubeadmConfig.Name,
+            KubeadmCluster.ConfigMap.Name,
             "ClusterConfiguration",
             cancellationToken
         );
@@ -73,7 +75,7 @@ public sealed class KubeadmReader(TimeProvider clock, IRandomSource random)
             : files.Address;
         // why not by the manifest alone: it may have been moved away for maintenance
         var etcd = configuration.At("etcd", "external") is null ? files.Component(StaticPod.Etcd) : null;
-        var drivers = await api.ListAsync(CoreApi.CsiNodes, node => node, cancellationToken);
+        var drivers = await api.ListAsync(ApiTypes.CsiNodes, node => node, cancellationToken);
         return new KubeadmCluster(
             configuration,
             await ReadConfigMapAsync(api, "kubelet-config", "kubelet", cancellationToken),
@@ -84,12 +86,12 @@ public sealed class KubeadmReader(TimeProvider clock, IRandomSource random)
                     ?? Dr.Sources.Kubeadm.Planning.KubeadmInventory.DefaultDataDirectory,
             [.. files.OtherPods.Select(pod => Path.GetFileName(pod.Path))],
             await api.ListAsync(
-                CoreApi.Nodes,
+                ApiTypes.Nodes,
                 node => ClusterNode.Of(node).WithoutTopology(drivers),
                 cancellationToken
             ),
             [
-                .. (await api.ListWorkloadsAsync(cancellationToken))
+                .. (await Workload.ListAsync(api, cancellationToken))
                     .Where(workload => workload.Desired > 0 && workload.Ready >= workload.Desired)
                     .Select(workload => workload.Name),
             ]
@@ -106,7 +108,7 @@ public sealed class KubeadmReader(TimeProvider clock, IRandomSource random)
         CancellationToken cancellationToken
     )
     {
-        var name = new ObjectName(CoreApi.ConfigMaps, CoreApi.KubeSystem, map);
+        var name = new ObjectName(ApiTypes.ConfigMaps, ApiCalls.KubeSystem, map);
         return (await api.FindAsync(name, cancellationToken)).TextAt("data", key) is { } text
             ? YamlJson.ReadObject(text, $"{name}")
             : throw new DrException(

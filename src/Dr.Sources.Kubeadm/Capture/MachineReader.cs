@@ -2,6 +2,7 @@ using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KeyMaterial;
+using Dr.LiveCluster.Nodes;
 using Dr.Sources.Kubeadm.Model;
 
 namespace Dr.Sources.Kubeadm.Capture;

@@ -3,6 +3,7 @@ using Dr.Errors;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.Yaml;
+using Dr.LiveCluster.Nodes;
 using Dr.Sources.Kubeadm.Model;
 
 namespace Dr.Sources.Kubeadm.Capture;

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Dr.Infrastructure.KeyMaterial;
+using Dr.LiveCluster.Nodes;
 
 namespace Dr.Sources.Kubeadm.Model;
 

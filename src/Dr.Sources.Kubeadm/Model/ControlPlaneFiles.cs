@@ -1,6 +1,7 @@
 using System.Globalization;
 using Dr.Errors;
 using Dr.Infrastructure.KeyMaterial;
+using Dr.LiveCluster.Nodes;
 using Dr.Randomness;
 
 namespace Dr.Sources.Kubeadm.Model;

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Json;
+using Dr.LiveCluster.Nodes;
 
 namespace Dr.Sources.Kubeadm.Model;
 
@@ -23,6 +24,8 @@ public sealed record KubeadmCluster(
     IReadOnlyList<string> ReadyWorkloads
 )
 {
+    public static ObjectName ConfigMap { get; } = new(ApiTypes.ConfigMaps, ApiCalls.KubeSystem, "kubeadm-config");
+
     public static readonly ArtifactName Artifact = ArtifactName.Parse("kubeadm/cluster.json");
 
     /// <summary>The DNS names and addresses in the certificates of the API servers.</summary>

@@ -3,6 +3,7 @@ using Dr.Errors;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Yaml;
+using Dr.LiveCluster.Nodes;
 
 namespace Dr.Sources.Kubeadm.Model;
 
@@ -90,7 +91,9 @@ public sealed record StaticPod(
         $"{path}/".StartsWith($"{folder}/", StringComparison.Ordinal);
 
     private static List<Flag> FlagsOf(JsonNode container) =>
-        Model.Flag.Parse([.. container.ListAt("command").Concat(container.ListAt("args")).Select(word => $"{word}")]);
+        LiveCluster.Nodes.Flag.Parse([
+            .. container.ListAt("command").Concat(container.ListAt("args")).Select(word => $"{word}"),
+        ]);
 
     private static List<HostPathVolume> VolumesOf(JsonNode pod, JsonNode container) =>
         [

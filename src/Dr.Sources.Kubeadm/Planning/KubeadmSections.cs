@@ -1,3 +1,4 @@
+using Dr.LiveCluster.Verification;
 using Dr.Recovery;
 
 namespace Dr.Sources.Kubeadm.Planning;
@@ -18,9 +19,9 @@ public static class KubeadmSections
 
     extension(RestoreReport report)
     {
-        public KubeadmObservation? Kubeadm
+        public ClusterObservation? Kubeadm
         {
-            get => report.Section<KubeadmObservation>("kubeadm");
+            get => report.Section<ClusterObservation>("kubeadm");
             set => report.SetSection("kubeadm", value);
         }
     }

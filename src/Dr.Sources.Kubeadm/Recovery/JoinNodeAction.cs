@@ -3,6 +3,8 @@ using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Json;
+using Dr.LiveCluster.Nodes;
+using Dr.LiveCluster.Rebuild;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Kubeadm.Model;
@@ -180,7 +182,7 @@ internal sealed class JoinNodeAction(KubeadmSession session) : IStepAction
         if (node.Model is { } model)
         {
             await api.PatchAsync(
-                new ObjectName(CoreApi.Nodes, null, entry.Name),
+                new ObjectName(ApiTypes.Nodes, null, entry.Name),
                 new { Metadata = new { model.Labels, Annotations = annotations } },
                 cancellationToken
             );
@@ -199,7 +201,7 @@ internal sealed class JoinNodeAction(KubeadmSession session) : IStepAction
         CancellationToken cancellationToken
     )
     {
-        var name = new ObjectName(CoreApi.Nodes, null, entry.Name);
+        var name = new ObjectName(ApiTypes.Nodes, null, entry.Name);
         // why: kubeadm refuses the name of a node that is Ready, and the snapshot says so of the lost machine
         if (
             await api.FindAsync(name, cancellationToken) is not null

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dr.Json;
-using Dr.Sources.Kubeadm.Model;
+using Dr.LiveCluster.Nodes;
 
 namespace Dr.Sources.Kubeadm.Recovery;
 

@@ -1,9 +1,9 @@
 using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.LiveCluster.Nodes;
 using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Recovery.Running;
-using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Kubeadm.Planning;
 
 namespace Dr.Sources.Kubeadm.Recovery;
@@ -61,7 +61,7 @@ internal sealed class KubeadmPreflightAction(KubeadmSession session) : IStepActi
                 using var api = await session.ConnectAsync(host, either.Token);
                 return
                 [
-                    .. (await api.ListAsync(CoreApi.Nodes, node => ClusterNode.Of(node).Name, either.Token)).Except(
+                    .. (await api.ListAsync(ApiTypes.Nodes, node => ClusterNode.Of(node).Name, either.Token)).Except(
                         known
                     ),
                 ];

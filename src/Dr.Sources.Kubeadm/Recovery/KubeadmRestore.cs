@@ -1,4 +1,6 @@
 using Dr.Infrastructure.Hosts;
+using Dr.LiveCluster.Rebuild;
+using Dr.LiveCluster.Verification;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
@@ -16,6 +18,8 @@ internal sealed class KubeadmRestore(RestoreSetup setup) : IRestorePart
 
     private KubeadmSession Session =>
         _session ?? throw new InvalidOperationException("the kubeadm material was not opened");
+
+    private RebuiltCluster Cluster => new(Session);
 
     public async Task<Inventory> AuthorizeAsync(
         Inventory inventory,
@@ -70,20 +74,20 @@ internal sealed class KubeadmRestore(RestoreSetup setup) : IRestorePart
             new PrepareAction(Session),
             new ControlPlaneAction(Session),
             new ApiServersAction(Session),
-            new SuspendWebhooksAction(Session),
+            new SuspendWebhooksAction(KubeadmSteps.SuspendWebhooks, Cluster),
             new ReconfigureAction(Session),
             new JoinNodeAction(Session),
-            new RemoveNodesAction(Session),
-            new VerifyClusterAction(Session),
-            new RestoreWebhooksAction(Session),
+            new RemoveNodesAction(KubeadmSteps.RemoveNodes, Cluster),
+            new VerifyClusterAction(KubeadmSteps.Verify, Cluster),
+            new RestoreWebhooksAction(KubeadmSteps.RestoreWebhooks, Cluster),
         ];
 
-    public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) => report.Kubeadm?.ToRows() ?? [];
+    public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) => report.Kubeadm?.ToRows(Name) ?? [];
 
     public RestoreReport Observe(RestoreReport report, RestorePlan plan, IReadOnlyList<JournalEntry> entries) =>
         report with
         {
-            Kubeadm = entries.FactsOf<KubeadmObservation>(KubeadmSteps.Verify),
+            Kubeadm = entries.FactsOf<ClusterObservation>(KubeadmSteps.Verify),
         };
 
     private IEnumerable<Decision> Decisions(RestorePlan plan)
@@ -101,7 +105,7 @@ internal sealed class KubeadmRestore(RestoreSetup setup) : IRestorePart
                 ? $"it was {cluster.Endpoint}; the cluster's ConfigMaps are updated, and existing kubeconfigs need the new address"
                 : "it must lead to the control planes of this inventory"
         );
-        var gone = RemoveNodesAction.Candidates(plan, cluster.Nodes);
+        var gone = RemoveNodesAction.Candidates(Cluster, plan, cluster.Nodes);
         if (gone.Count > 0)
         {
             yield return new(

@@ -116,7 +116,7 @@ internal sealed class KubeadmSession
         );
 
     public Task<ApiClient> ConnectAsync(HostEntry controlPlane, CancellationToken cancellationToken) =>
-        CoreApi.ConnectAsync(
+        AdministratorLogin.ConnectAsync(
             Material.Files.Address with
             {
                 Host = controlPlane.Address,

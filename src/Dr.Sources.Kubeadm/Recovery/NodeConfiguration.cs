@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Json;
+using Dr.LiveCluster.Nodes;
 using Dr.Recovery;
 using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Kubeadm.Planning;

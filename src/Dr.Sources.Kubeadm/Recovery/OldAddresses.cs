@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Dr.Findings;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Modules.Workloads;
+using Dr.LiveCluster.Workloads;
 using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Kubeadm.Planning;
 
@@ -45,7 +45,7 @@ internal static class OldAddresses
         }
 
         var uses = FilesOf(session).SelectMany(file => Uses(file.Name, file.Text)).ToList();
-        foreach (var type in Workload.Types.Append(CoreApi.ConfigMaps))
+        foreach (var type in Workload.Types.Append(ApiTypes.ConfigMaps))
         {
             uses.AddRange(
                 (await api.ListAsync(type, content => UsesIn(type, content), cancellationToken)).SelectMany(found =>
@@ -72,7 +72,7 @@ internal static class OldAddresses
 
         // kubeadm's own configuration keeps the old addresses as names of the certificate.
         List<(string Address, string Name)> UsesIn(ResourceType type, JsonObject content) =>
-            ObjectName.Of(type, content) is var name && name != CoreApi.KubeadmConfig
+            ObjectName.Of(type, content) is var name && name != KubeadmCluster.ConfigMap
                 ? Uses(
                     $"{type.Kind}/{name.Namespace}/{name.Name}",
                     string.Join(

@@ -14,8 +14,8 @@ namespace Dr.Sources.Kubeadm.Recovery;
 /// <summary>Updates the ConfigMaps from which kube-proxy, <c>kubeadm join</c> and <c>kubeadm upgrade</c> read the endpoint and the data directory.</summary>
 internal sealed partial class ReconfigureAction(KubeadmSession session) : IStepAction
 {
-    private static readonly ObjectName s_clusterInfo = new(CoreApi.ConfigMaps, "kube-public", "cluster-info");
-    private static readonly ObjectName s_proxy = new(CoreApi.ConfigMaps, CoreApi.KubeSystem, "kube-proxy");
+    private static readonly ObjectName s_clusterInfo = new(ApiTypes.ConfigMaps, "kube-public", "cluster-info");
+    private static readonly ObjectName s_proxy = new(ApiTypes.ConfigMaps, ApiCalls.KubeSystem, "kube-proxy");
 
     public string Name => KubeadmSteps.Reconfigure;
 
@@ -34,7 +34,7 @@ internal sealed partial class ReconfigureAction(KubeadmSession session) : IStepA
         var etcd = isExternal ? string.Join(',', session.Configuration.EtcdEndpoints) : session.Settings.DataDirectory;
         if (changesEndpoint || etcd != (cluster.DataDirectory ?? string.Join(',', cluster.EtcdEndpoints)))
         {
-            await RewriteAsync(api, CoreApi.KubeadmConfig, "ClusterConfiguration", Moved, cancellationToken);
+            await RewriteAsync(api, KubeadmCluster.ConfigMap, "ClusterConfiguration", Moved, cancellationToken);
         }
 
         if (changesEndpoint)
@@ -48,13 +48,13 @@ internal sealed partial class ReconfigureAction(KubeadmSession session) : IStepA
         {
             foreach (
                 var pod in await api.ListPodsAsync(
-                    CoreApi.KubeSystem,
+                    ApiCalls.KubeSystem,
                     ("labelSelector", "k8s-app=kube-proxy"),
                     cancellationToken
                 )
             )
             {
-                await api.DeleteAsync(ObjectName.Of(CoreApi.Pods, pod!.AsObject()), cancellationToken);
+                await api.DeleteAsync(ObjectName.Of(ApiTypes.Pods, pod!.AsObject()), cancellationToken);
             }
         }
 
@@ -87,7 +87,7 @@ internal sealed partial class ReconfigureAction(KubeadmSession session) : IStepA
     private string Moved(string configuration) =>
         Encoding.UTF8.GetString(
             ObjectYaml.ToUtf8(
-                session.Configuration.Moved(YamlJson.ReadObject(configuration, $"{CoreApi.KubeadmConfig}"))
+                session.Configuration.Moved(YamlJson.ReadObject(configuration, $"{KubeadmCluster.ConfigMap}"))
             )
         );
 

@@ -14,14 +14,6 @@ internal sealed class ServingCertificates(KubeadmSession session, ApiClient api)
 {
     private const string Script = "[ -e /var/lib/kubelet/pki/kubelet-server-current.pem ]";
 
-    private static readonly ResourceType s_requests = new(
-        "certificates.k8s.io",
-        "v1",
-        "CertificateSigningRequest",
-        "certificatesigningrequests",
-        false
-    );
-
     // The kubelet asks as soon as its node has addresses.
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(1);
 
@@ -78,11 +70,11 @@ internal sealed class ServingCertificates(KubeadmSession session, ApiClient api)
         await new Poll(session.Clock, s_timeout).UntilAsync(
             async () =>
             {
-                var requests = await api.ListAsync(s_requests, request => request, cancellationToken);
+                var requests = await api.ListAsync(ApiTypes.SigningRequests, request => request, cancellationToken);
                 foreach (var request in requests.Where(request => MayApprove(request, host.Name, addresses)))
                 {
                     await api.MergeAsync(
-                        ObjectName.Of(s_requests, request),
+                        ObjectName.Of(ApiTypes.SigningRequests, request),
                         DrJson.ToBytes(approval),
                         new ApiWrite { Subresource = "approval" },
                         cancellationToken

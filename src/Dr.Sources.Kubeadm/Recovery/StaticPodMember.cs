@@ -1,4 +1,5 @@
 using Dr.Infrastructure.Hosts;
+using Dr.LiveCluster.Nodes;
 using Dr.Sources.Kubeadm.Model;
 
 namespace Dr.Sources.Kubeadm.Recovery;

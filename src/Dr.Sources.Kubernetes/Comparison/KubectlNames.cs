@@ -113,9 +113,9 @@ public static class KubectlNames
         {
             _ when IsFilter(term) => term,
             [{ Length: > 0 } kind] => $"kind={kind}",
-            [var kind, var name] when Is(CoreTypes.Namespaces, kind) => $"namespace/{name}",
+            [var kind, var name] when Is(ApiTypes.Namespaces, kind) => $"namespace/{name}",
             [var kind, var name] => types
-                .Append(CoreTypes.Secrets)
+                .Append(ApiTypes.Secrets)
                 .FirstOrDefault(type => Is(type, kind))
                 ?.IsNamespaced switch
             {

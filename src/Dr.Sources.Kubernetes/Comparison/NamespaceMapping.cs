@@ -22,14 +22,14 @@ public sealed partial class NamespaceMapping(IReadOnlyDictionary<string, string>
 
     public ObjectName Of(ObjectName name) =>
         names is null ? name
-        : name.Type == CoreTypes.Namespaces ? name with { Name = Of(name.Name)! }
+        : name.Type == ApiTypes.Namespaces ? name with { Name = Of(name.Name)! }
         : name with { Namespace = Of(name.Namespace) };
 
     public string? Of(string? space) => space is null ? null : names?.GetValueOrDefault(space) ?? space;
 
     /// <summary>Whether the object was captured in a namespace that another one is to become.</summary>
     public bool IsDisplaced(ObjectName name) =>
-        (name.Type == CoreTypes.Namespaces ? name.Name : name.Namespace) is { } space
+        (name.Type == ApiTypes.Namespaces ? name.Name : name.Namespace) is { } space
         && names?.ContainsKey(space) == false
         && names.Values.Contains(space);
 
@@ -48,7 +48,7 @@ public sealed partial class NamespaceMapping(IReadOnlyDictionary<string, string>
         Rename(metadata.ObjectAt("annotations"), HelmAnnotation);
         // It names the old namespace, and kubectl would compute its next patch from that.
         metadata.RemoveWithin("annotations", LeakScanner.LastApplied);
-        RenameInSelectors(name.Type.Name == "configmaps" || name.Type == CoreTypes.Secrets ? null : content);
+        RenameInSelectors(name.Type.Name == "configmaps" || name.Type == ApiTypes.Secrets ? null : content);
         if (name.Type.Name == "rolebindings.rbac.authorization.k8s.io")
         {
             content.ListAt("subjects").OfType<JsonObject>().ToList().ForEach(RenameSubject);

@@ -26,11 +26,11 @@ public sealed class PlannedChanges(
 
     /// <summary>The Namespace objects that selected Secrets need.</summary>
     public IEnumerable<ObjectNeed> Needs =>
-        _selection.SecretNamespaces.Select(space => ObjectNeed.For(new ObjectName(CoreTypes.Namespaces, null, space)));
+        _selection.SecretNamespaces.Select(space => ObjectNeed.For(new ObjectName(ApiTypes.Namespaces, null, space)));
 
     /// <summary>Whether a claim's volume is created from this PersistentVolume.</summary>
     public bool IsTemplate(ObjectName captured) =>
-        captured.Type == CoreTypes.Volumes && _templates.Contains(captured.Name);
+        captured.Type == ApiTypes.Volumes && _templates.Contains(captured.Name);
 
     public bool IsOmitted(ObjectName captured) =>
         Mapping.IsDisplaced(captured)
@@ -48,11 +48,11 @@ public sealed class PlannedChanges(
         }
 
         var name = Mapping.Apply(captured, content);
-        if (name.Type == CoreTypes.Claims && _claims.TryGetValue($"{name.Namespace}/{name.Name}", out var planned))
+        if (name.Type == ApiTypes.Claims && _claims.TryGetValue($"{name.Namespace}/{name.Name}", out var planned))
         {
             Bind(content, planned);
         }
-        else if (name.Type == CoreTypes.Services)
+        else if (name.Type == ApiTypes.Services)
         {
             ClearAddresses($"{name}", content);
         }
@@ -69,7 +69,7 @@ public sealed class PlannedChanges(
         spec["claimRef"] = new JsonObject
         {
             ["apiVersion"] = "v1",
-            ["kind"] = CoreTypes.Claims.Kind,
+            ["kind"] = ApiTypes.Claims.Kind,
             ["name"] = name,
             ["namespace"] = space,
         };

@@ -63,7 +63,7 @@ public sealed class ClaimCheck(ApiClient client, ObjectsInventory inventory, Res
         }
         try
         {
-            return await client.FindAsync(new ObjectName(CoreTypes.Volumes, null, volume), cancellationToken) switch
+            return await client.FindAsync(new ObjectName(ApiTypes.Volumes, null, volume), cancellationToken) switch
             {
                 null => Unbound(
                     "does not exist",

@@ -109,7 +109,7 @@ internal sealed class ClaimPlanner(
     {
         foreach (var claim in claims.Where(claim => claim.Binding == ClaimBinding.Reattach))
         {
-            var name = new ObjectName(CoreTypes.Claims, claim.Name.Split('/')[0], claim.Name.Split('/')[1]);
+            var name = new ObjectName(ApiTypes.Claims, claim.Name.Split('/')[0], claim.Name.Split('/')[1]);
             if (
                 await client.FindAsync(name, cancellationToken) is null
                 && await FindVolumeAsync(client, claim.Volume!, cancellationToken) is { } volume
@@ -124,7 +124,7 @@ internal sealed class ClaimPlanner(
                     ["resourceVersion"] = null,
                 };
                 await new ObjectWriter(client).MergeAsync(
-                    new ObjectName(CoreTypes.Volumes, null, claim.Volume!),
+                    new ObjectName(ApiTypes.Volumes, null, claim.Volume!),
                     new JsonObject
                     {
                         ["metadata"] = new JsonObject
@@ -172,7 +172,7 @@ internal sealed class ClaimPlanner(
 
         var wanted = DirectoryOf(claim.Content!)!;
         var owners = await client.ListAsync(
-            CoreTypes.Volumes,
+            ApiTypes.Volumes,
             volume =>
                 volume.TextAt("spec", "claimRef", "namespace") != space
                 && DirectoryOf(volume) is { } other and not "/"
@@ -196,7 +196,7 @@ internal sealed class ClaimPlanner(
 
     private static bool IsFreeFor(JsonObject volume, PlannedClaim claim)
     {
-        var (name, owner) = (ObjectName.Of(CoreTypes.Volumes, volume), volume.At("spec", "claimRef"));
+        var (name, owner) = (ObjectName.Of(ApiTypes.Volumes, volume), volume.At("spec", "claimRef"));
         if (owner is not null && $"{owner.TextAt("namespace")}/{owner.TextAt("name")}" != claim.Name)
         {
             return false;
@@ -219,7 +219,7 @@ internal sealed class ClaimPlanner(
         ApiClient client,
         string name,
         CancellationToken cancellationToken
-    ) => client.FindAsync(new ObjectName(CoreTypes.Volumes, null, name), cancellationToken);
+    ) => client.FindAsync(new ObjectName(ApiTypes.Volumes, null, name), cancellationToken);
 
     private static string PathOf(ObjectName claim) => $"{claim.Namespace}/{claim.Name}";
 }

@@ -51,12 +51,12 @@ internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInven
     )
     {
         var services = objects
-            .Where(item => item.Name.Type == CoreTypes.Services && (item.IsCopy || inventory.Kind.ExaminesTarget))
+            .Where(item => item.Name.Type == ApiTypes.Services && (item.IsCopy || inventory.Kind.ExaminesTarget))
             .ToList();
         var live =
             services.Count == 0
                 ? []
-                : await new ObjectList(client, CoreTypes.Services).SelectAsync(Allocation.Of, cancellationToken);
+                : await new ObjectList(client, ApiTypes.Services).SelectAsync(Allocation.Of, cancellationToken);
         plan = services.Aggregate(plan, (planned, service) => AddService(planned, service, live));
         foreach (var copy in objects.Where(item => item.IsCopy && isSameCluster))
         {
@@ -74,7 +74,7 @@ internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInven
                     "create it with other host names if the copy needs it"
                 );
             }
-            else if (copy.Name.Type != CoreTypes.Secrets && SharedVolumeOf(copy.Content!) is { } volume)
+            else if (copy.Name.Type != ApiTypes.Secrets && SharedVolumeOf(copy.Content!) is { } volume)
             {
                 plan = plan with { Colliding = [.. plan.Colliding, $"{copy.Name}"] };
                 Add(
@@ -84,7 +84,7 @@ internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInven
                     "create it with another path, or with a read-only mount, if the copy needs it"
                 );
             }
-            else if (copy.Name.Type != CoreTypes.Secrets && copy.Name.Namespace is not null && NamesOriginal(copy))
+            else if (copy.Name.Type != ApiTypes.Secrets && copy.Name.Namespace is not null && NamesOriginal(copy))
             {
                 Add(
                     Severity.Warning,
@@ -204,7 +204,7 @@ internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInven
     {
         public static Allocation Of(JsonObject service) =>
             new(
-                ObjectName.Of(CoreTypes.Services, service),
+                ObjectName.Of(ApiTypes.Services, service),
                 service.TextAt("spec", "clusterIP") is { Length: > 0 } address and not "None" ? address : null,
                 [
                     .. service

@@ -34,7 +34,7 @@ internal sealed class DecodedObjects
     /// <summary>All but Secrets, stripped as for an export.</summary>
     public IEnumerable<StoredObject> Objects =>
         from item in _objects
-        where item.Name.Type != CoreTypes.Secrets
+        where item.Name.Type != ApiTypes.Secrets
         let served = item.Content.ToJson()
         let entry = IndexEntry.Of(item.Name, served) with
         {
@@ -52,7 +52,7 @@ internal sealed class DecodedObjects
 
     public IEnumerable<(ObjectName Name, JsonObject Content, bool IsSelected)> Secrets =>
         from item in _objects
-        where item.Name.Type == CoreTypes.Secrets
+        where item.Name.Type == ApiTypes.Secrets
         select (item.Name, item.Content.ToJson(), item.Role != ObjectRole.Context);
 
     public IEnumerable<ObjectStatus> Statuses =>

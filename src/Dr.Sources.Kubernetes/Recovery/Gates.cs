@@ -9,8 +9,6 @@ namespace Dr.Sources.Kubernetes.Recovery;
 /// <summary>Checks whether the services behind admission webhooks and aggregated APIs are ready. They can block every later request.</summary>
 internal sealed class Gates(ApiClient client, ObjectsInventory inventory)
 {
-    private static readonly ResourceType s_endpoints = new("", "v1", "Endpoints", "endpoints", true);
-
     public static bool Are(ResourceType type) => RestoreStages.Of(type) == RestoreStage.Gates;
 
     /// <summary>Null if the object can be written. Otherwise the finding, and whether the object is parked.</summary>
@@ -63,12 +61,13 @@ internal sealed class Gates(ApiClient client, ObjectsInventory inventory)
     }
 
     private static ObjectName? Of(JsonNode? service) =>
-        (string?)service?["name"] is { } name ? new ObjectName(s_endpoints, (string?)service["namespace"], name) : null;
+        (string?)service?["name"] is { } name
+            ? new ObjectName(ApiTypes.Endpoints, (string?)service["namespace"], name)
+            : null;
 
     private async Task<string?> WhyNotReadyAsync(ObjectName endpoints, CancellationToken cancellationToken)
     {
-        var type = new ResourceType("", "v1", "Service", "services", true);
-        var service = await client.FindAsync(endpoints with { Type = type }, cancellationToken);
+        var service = await client.FindAsync(endpoints with { Type = ApiTypes.Services }, cancellationToken);
         if (service is null)
         {
             return $"its service {endpoints.Namespace}/{endpoints.Name} does not exist";

@@ -19,7 +19,7 @@ internal sealed class NewerReleases(ApiClient client)
         {
             var live = await new ObjectList(
                 client,
-                CoreTypes.Secrets,
+                ApiTypes.Secrets,
                 records.Key,
                 SecretCheck.ListOfMetadataAlone
             ).SelectAsync(secret => secret, cancellationToken);

@@ -1,4 +1,5 @@
 using Dr.Findings;
+using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
@@ -96,18 +97,18 @@ internal static class ObjectItems
         inventory
             .Resolved?.Objects.Select(item => item.Version)
             .FirstOrDefault(version =>
-                version.Kind == CoreTypes.Claims.Kind && $"{version.Namespace}/{version.Name}" == claim.Captured
+                version.Kind == ApiTypes.Claims.Kind && $"{version.Namespace}/{version.Name}" == claim.Captured
             )
             ?.ToOption()
         ?? "--from POINT";
 
     private static RestoreItem Moved(ObjectsInventory inventory, PlannedClaim claim, FormerVolume former) =>
         NotRestored(
-            $"{CoreTypes.Claims.Kind}/{claim.Name}",
+            $"{ApiTypes.Claims.Kind}/{claim.Name}",
             $"it has {(claim.Volume is null ? "no volume" : $"the PersistentVolume {claim.Volume}")}, and not the storage that it had in {former.Name}; "
                 + (
                     former.IsRetained
-                        ? $"to get that back, stop its pods, delete the claim, and run `dr-restore restore {CoreTypes.Claims.Kind}/{claim.Name} {OptionFor(inventory, claim)}`"
+                        ? $"to get that back, stop its pods, delete the claim, and run `dr-restore restore {ApiTypes.Claims.Kind}/{claim.Name} {OptionFor(inventory, claim)}`"
                         : "the point has none of its files, so recover them from the storage system"
                 )
         );
@@ -150,7 +151,7 @@ internal static class ObjectItems
 
     private static IEnumerable<RestoreItem> WithoutFiles(RestorePlan plan, PlannedClaim claim)
     {
-        var item = new RestoreItem(Part, $"{CoreTypes.Claims.Kind}/{claim.Name}");
+        var item = new RestoreItem(Part, $"{ApiTypes.Claims.Kind}/{claim.Name}");
         return claim.Binding switch
         {
             ClaimBinding.Exists when claim.Volume is null =>

@@ -8,15 +8,13 @@ namespace Dr.Sources.Kubernetes.Recovery;
 /// <summary>Finds existing quotas in the target that would reject restored objects. Restored quotas are written after what they limit.</summary>
 internal sealed class QuotaCheck(ApiClient client)
 {
-    private static readonly ResourceType s_quotas = new("", "v1", "ResourceQuota", "resourcequotas", true);
-
     public async Task<IReadOnlyList<Finding>> RunAsync(StagedObjects staged, CancellationToken cancellationToken)
     {
         var counts = staged
             .Objects.Where(item => item.Name.Namespace is not null && !item.WasThere)
             .GroupBy(item => (item.Name.Namespace!, item.Name.Type.Name))
             .ToDictionary(group => group.Key, group => group.Count());
-        var evaluated = await new ObjectList(client, s_quotas).SelectAsync(
+        var evaluated = await new ObjectList(client, ApiTypes.Quotas).SelectAsync(
             quota => Evaluate(quota, counts).ToList(),
             cancellationToken
         );

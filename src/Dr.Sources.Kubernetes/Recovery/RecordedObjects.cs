@@ -1,6 +1,7 @@
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Restores;
 using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Planning;
@@ -32,7 +33,7 @@ public static class RecordedObjects
         [
             .. resolved
                 .Objects.CountBy(item => item.Version.ToName().Type)
-                .Where(type => type.Key != CoreTypes.Secrets)
+                .Where(type => type.Key != ApiTypes.Secrets)
                 .Select(type => new SourceType(
                     type.Key.Name,
                     type.Key.ApiVersion,

@@ -44,7 +44,7 @@ internal sealed class SecretCheck(ApiClient client, ObjectsInventory inventory)
     {
         try
         {
-            var list = new ObjectList(client, CoreTypes.Secrets, accept: ListOfMetadataAlone);
+            var list = new ObjectList(client, ApiTypes.Secrets, accept: ListOfMetadataAlone);
             var names = await list.SelectAsync(
                 secret => ((string?)secret["metadata"]?["namespace"] ?? "", (string?)secret["metadata"]?["name"] ?? ""),
                 cancellationToken
@@ -74,7 +74,7 @@ internal sealed class SecretCheck(ApiClient client, ObjectsInventory inventory)
             return known.Contains((need.Namespace, need.Name));
         }
 
-        var path = ApiPath.Of(new ObjectName(CoreTypes.Secrets, need.Namespace, need.Name));
+        var path = ApiPath.Of(new ObjectName(ApiTypes.Secrets, need.Namespace, need.Name));
         var request = ApiRequest.Get("ask for the metadata of a Secret", path) with
         {
             Accept = MetadataAlone,

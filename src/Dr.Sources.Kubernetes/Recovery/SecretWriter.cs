@@ -14,7 +14,6 @@ internal sealed class SecretWriter(ApiClient client, ObjectsInventory inventory)
     public const string TokenType = "kubernetes.io/service-account-token";
 
     private const string AccountUid = "kubernetes.io/service-account.uid";
-    private static readonly ResourceType s_accounts = new("", "v1", "ServiceAccount", "serviceaccounts", true);
     private static readonly TimeSpan s_tokenTimeout = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
@@ -139,7 +138,7 @@ internal sealed class SecretWriter(ApiClient client, ObjectsInventory inventory)
         }
 
         var owner = new ObjectName(
-            s_accounts,
+            ApiTypes.Accounts,
             name.Namespace,
             served.Annotation("kubernetes.io/service-account.name") ?? "default"
         );
@@ -190,7 +189,7 @@ internal sealed class SecretWriter(ApiClient client, ObjectsInventory inventory)
     ) =>
         (
             await client.CreateAsync(
-                CoreTypes.Secrets,
+                ApiTypes.Secrets,
                 name.Namespace,
                 JsonSerializer.SerializeToUtf8Bytes(secret),
                 ApiWrite.Plain,

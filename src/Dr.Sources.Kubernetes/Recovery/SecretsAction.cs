@@ -77,7 +77,7 @@ internal sealed class SecretsAction(TargetCluster target, RestoreSource source) 
                 _selection.Namespaces?.Union(spaces),
                 cancellationToken
             )
-            let name = ObjectName.Of(CoreTypes.Secrets, secret)
+            let name = ObjectName.Of(ApiTypes.Secrets, secret)
             select (name, secret, _selection.Covers(name, secret))
         );
 

@@ -37,11 +37,11 @@ internal sealed class SelectedObjects(ObjectsInventory inventory, DecodedObjects
 
     public void Read(IEnumerable<StoredObject> objects, CancellationToken cancellationToken)
     {
-        var needsVolumes = decoded is not null || _selection.MayCover(CoreTypes.Claims);
+        var needsVolumes = decoded is not null || _selection.MayCover(ApiTypes.Claims);
         foreach (var stored in objects)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (needsVolumes && stored.Name.Type == CoreTypes.Volumes)
+            if (needsVolumes && stored.Name.Type == ApiTypes.Volumes)
             {
                 Volumes[stored.Name.Name] = stored.Parse();
             }
@@ -66,7 +66,7 @@ internal sealed class SelectedObjects(ObjectsInventory inventory, DecodedObjects
     /// <param name="isSelected">Null if the selection decides that.</param>
     public void AddSecret(JsonObject secret, bool? isSelected = null)
     {
-        var name = ObjectName.Of(CoreTypes.Secrets, secret);
+        var name = ObjectName.Of(ApiTypes.Secrets, secret);
         if (isSelected ?? _selection.Covers(name, secret))
         {
             Add(name, secret, OwnerReference.Of(secret));
@@ -96,7 +96,7 @@ internal sealed class SelectedObjects(ObjectsInventory inventory, DecodedObjects
             entry,
             isNamespace
                 ? _others
-                    .Where(name => name.Type == CoreTypes.Namespaces)
+                    .Where(name => name.Type == ApiTypes.Namespaces)
                     .Select(name => $"namespace/{name.Name}")
                     .Distinct()
                 : _others.Select(names.Of).Distinct()
@@ -109,7 +109,7 @@ internal sealed class SelectedObjects(ObjectsInventory inventory, DecodedObjects
                         $"{names.Of(left)} is left out: {rule.Sentence}",
                         $"{names.Of(left)} is left out, like all objects {RestoreRules.Describe(rule.Code)}; `dr-restore get` prints it"
                     )
-                : !inventory.WithSecrets && !isNamespace && ObjectSelection.NamesTypeAmong(entry, [CoreTypes.Secrets])
+                : !inventory.WithSecrets && !isNamespace && ObjectSelection.NamesTypeAmong(entry, [ApiTypes.Secrets])
                     ? "the export has no Secrets: add --with-secrets to read them from the etcd snapshot"
                 : $"the nearest names are {string.Join(", ", nearest)}; `dr-restore history` shows what was deleted, and when"
         );
@@ -129,7 +129,7 @@ internal sealed class SelectedObjects(ObjectsInventory inventory, DecodedObjects
         _unmatched.ExceptWith(_selection.SelectorsOf(name, content));
         var mapped = _mapping.Of(name);
         Reconcilers.Note(name, decoded?.Find(mapped) ?? content, owners);
-        var isNeeded = mapped != name || name.Type == CoreTypes.Claims || name.Type == CoreTypes.Services;
+        var isNeeded = mapped != name || name.Type == ApiTypes.Claims || name.Type == ApiTypes.Services;
         All.Add(new SelectedObject(name, mapped, isNeeded ? content : null));
     }
 }

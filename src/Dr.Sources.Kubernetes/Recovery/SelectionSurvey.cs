@@ -46,7 +46,7 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
                 : selected.Nothing(source, new ObjectNames(known));
         }
 
-        var secrets = selected.All.FindAll(item => item.Name.Type == CoreTypes.Secrets);
+        var secrets = selected.All.FindAll(item => item.Name.Type == ApiTypes.Secrets);
         var selection = new SelectionPlan(selected.All.Count - secrets.Count)
         {
             Secrets = secrets.Count,
@@ -142,7 +142,7 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
         var selection = new ObjectSelection(inventory.Namespaces, inventory.Select);
         try
         {
-            if (inventory.WithSecrets && selection.MayCover(CoreTypes.Secrets))
+            if (inventory.WithSecrets && selection.MayCover(ApiTypes.Secrets))
             {
                 var secrets = await SnapshotSecrets.ListAsync(source, selection.Namespaces, cancellationToken);
                 secrets.ForEach(secret => selected.AddSecret(secret));
@@ -196,7 +196,7 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
             new ClaimPlanner(client, inventory, selected.Volumes, isSameCluster, source.Origin.At ?? source.CapturedAt),
             new List<PlannedClaim>()
         );
-        foreach (var claim in selected.All.Where(item => item.Name.Type == CoreTypes.Claims))
+        foreach (var claim in selected.All.Where(item => item.Name.Type == ApiTypes.Claims))
         {
             claims.Add(await planner.PlanAsync(claim, cancellationToken));
         }

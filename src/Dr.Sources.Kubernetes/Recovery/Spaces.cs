@@ -8,7 +8,7 @@ internal static class Spaces
 {
     public static async Task<IReadOnlySet<string>> ReadAsync(ApiClient client, CancellationToken cancellationToken)
     {
-        var names = await new ObjectList(client, CoreTypes.Namespaces).SelectAsync(
+        var names = await new ObjectList(client, ApiTypes.Namespaces).SelectAsync(
             space => (string)space["metadata"]!["name"]!,
             cancellationToken
         );

@@ -118,13 +118,13 @@ internal sealed class StoredOwnership(
     private bool IsWrittenByDr(StagedObject one, JsonObject stored, JsonObject live) =>
         live.ListAt("metadata", "managedFields").Any(entry => entry.TextAt("manager") == ApiWrite.FieldManager)
         && (
-            (one.Name.Type != CoreTypes.Secrets && !one.IsKept(inventory))
+            (one.Name.Type != ApiTypes.Secrets && !one.IsKept(inventory))
             || _status.IsHeld(one.Name, live)
             || IsUnchanged(one, stored, live)
         );
 
     private bool IsUnchanged(StagedObject one, JsonObject stored, JsonObject live) =>
-        one.Name.Type == CoreTypes.Secrets
+        one.Name.Type == ApiTypes.Secrets
             ? JsonNode.DeepEquals(stored["data"], live["data"]) || stored.TextAt("type") == SecretWriter.TokenType
             : ObjectWriter.IsSame(one.Name, staged.Read(one), live);
 
@@ -139,7 +139,7 @@ internal sealed class StoredOwnership(
     )
     {
         var (references, missing) = await _owners.ForAsync(one, cancellationToken);
-        if (isWritten && missing.Count > 0 && one.Name.Type == CoreTypes.Secrets)
+        if (isWritten && missing.Count > 0 && one.Name.Type == ApiTypes.Secrets)
         {
             tally.Unlink(one.Name, missing);
         }

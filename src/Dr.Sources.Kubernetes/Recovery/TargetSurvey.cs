@@ -105,7 +105,7 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source)
             .Select(name => name.Namespace)
             .OfType<string>()
             .Distinct()
-            .Select(space => new ObjectName(CoreTypes.Namespaces, null, space))
+            .Select(space => new ObjectName(ApiTypes.Namespaces, null, space))
             .Except(names)
             .ToList();
         await FindAsync(spaces.Concat(names), cancellationToken);

@@ -1,8 +1,7 @@
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
-using Dr.Modules.Restores;
-using Dr.Modules.Workloads;
+using Dr.LiveCluster.Workloads;
 using Dr.Recovery.Running;
 using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Planning;
@@ -37,7 +36,7 @@ internal sealed class WaitAction(TargetCluster target, TimeProvider clock) : ISt
         var listed = context.Facts<ListedWorkloads>(ObjectsSteps.Workloads);
         var refused = context.Facts<WaveResult>(ObjectsSteps.Load).NotWritten;
         var written = listed.Written.ExceptBy(refused, pair => pair.Key).Select(pair => pair.Value).ToHashSet();
-        var claims = RestoredVolumes.ClaimsIn(context).ToHashSet();
+        var claims = IRestoredVolumes.ClaimsIn(context).ToHashSet();
         if (written.Count + claims.Count == 0)
         {
             return new([], []);
@@ -53,7 +52,7 @@ internal sealed class WaitAction(TargetCluster target, TimeProvider clock) : ISt
         var reader = new WorkloadReader(client, written, claims, listed.EarlierPods, since);
         try
         {
-            var path = ApiPath.With(ApiPath.Of(CoreTypes.Nodes, null), ("limit", "1"));
+            var path = ApiPath.With(ApiPath.Of(ApiTypes.Nodes, null), ("limit", "1"));
             return (await client.GetJsonAsync("list nodes", path, cancellationToken)).ListAt("items").Count == 0
                 ? NotChecked("the cluster has no nodes")
                 : await PollAsync(reader, limit, context, cancellationToken);

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Modules.Workloads;
+using Dr.LiveCluster.Workloads;
 
 namespace Dr.Sources.Kubernetes.Recovery;
 
@@ -44,7 +44,7 @@ internal sealed class WorkloadReader(
             );
         }
 
-        var pods = await new ObjectList(client, PodState.Type, space).SelectAsync(PodOf, cancellationToken);
+        var pods = await new ObjectList(client, ApiTypes.Pods, space).SelectAsync(PodOf, cancellationToken);
         var owned = pods.Select(pod => pod.State).Where(pod => !pod.IsEnding).ToLookup(pod => pod.Owner);
         var blocked = await ReadBlockedAsync(space, cancellationToken);
         return
@@ -55,7 +55,7 @@ internal sealed class WorkloadReader(
             select Readiness.Of(pair.Workload, [.. owned[name]], blocked.GetValueOrDefault(name)),
             // The pods of an operator stand for themselves, like those without a controller.
             .. from pod in pods
-            let name = Workload.NameOf(new ObjectName(PodState.Type, space, pod.State.Name))
+            let name = Workload.NameOf(new ObjectName(ApiTypes.Pods, space, pod.State.Name))
             where
                 written.Contains(name)
                 || (

@@ -1,7 +1,7 @@
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
+using Dr.LiveCluster.Workloads;
 using Dr.Modules.Restores;
-using Dr.Modules.Workloads;
 using Dr.Recovery.Running;
 using Dr.Sources.Kubernetes.Planning;
 
@@ -19,7 +19,7 @@ internal sealed class WorkloadsAction(TargetCluster target) : IStepAction
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         using var staged = StagedObjects.Open(context.Folder);
-        var types = Workload.Types.Append(PodState.Type).Select(type => type.Name).ToList();
+        var types = Workload.Types.Append(ApiTypes.Pods).Select(type => type.Name).ToList();
         var written = staged
             .Objects.Where(item => types.Contains(item.Name.Type.Name) && !item.IsKept(target.Inventory))
             .ToDictionary(item => $"{item.Name}", item => Workload.NameOf(item.Name));
@@ -38,7 +38,7 @@ internal sealed class WorkloadsAction(TargetCluster target) : IStepAction
         using var client = await target.ConnectAsync(cancellationToken);
         foreach (var space in claims.Select(claim => claim.Split('/')[0]).Distinct())
         {
-            var pods = await new ObjectList(client, PodState.Type, space).SelectAsync(
+            var pods = await new ObjectList(client, ApiTypes.Pods, space).SelectAsync(
                 pod =>
                     pod.TextAt("status", "phase") == "Running" && ClaimUse.Any(pod, claims)
                         ? pod.TextAt("metadata", "uid")

@@ -17,20 +17,9 @@ public sealed record ClusterStorage(
     /// <summary>Of temporary claims. Admission policies and quotas usually spare it, and it exists before a claim's own namespace is restored.</summary>
     public const string TemporarySpace = "kube-system";
 
-    public static readonly ResourceType VolumeType = new("", "v1", "PersistentVolume", "persistentvolumes", false);
-    public static readonly ResourceType ClaimType = new(
-        "",
-        "v1",
-        "PersistentVolumeClaim",
-        "persistentvolumeclaims",
-        true
-    );
-    public static readonly ResourceType NodeType = new("", "v1", "Node", "nodes", false);
-
-    public static readonly ResourceType PodType = new("", "v1", "Pod", "pods", true);
-
     /// <summary>What an account must be allowed to list.</summary>
-    public static IReadOnlyList<ResourceType> Types => [VolumeType, ClaimType, NodeType, PodType];
+    public static IReadOnlyList<ResourceType> Types =>
+        [ApiTypes.Volumes, ApiTypes.Claims, ApiTypes.Nodes, ApiTypes.Pods];
 
     /// <summary>The claims that have not asked for a volume by name, and have not got one, each as <c>NAMESPACE/CLAIM</c>.</summary>
     public IReadOnlyList<string> PendingClaims { get; init; } = [];
@@ -46,16 +35,16 @@ public sealed record ClusterStorage(
         CancellationToken cancellationToken
     )
     {
-        var volumes = await new ObjectList(api, VolumeType).SelectAsync(volume => volume, cancellationToken);
+        var volumes = await new ObjectList(api, ApiTypes.Volumes).SelectAsync(volume => volume, cancellationToken);
         if (volumes.Count == 0 && !needsNodes)
         {
             return new ClusterStorage([], new Dictionary<string, JsonObject>(), []);
         }
 
-        var claims = (await new ObjectList(api, ClaimType).SelectAsync(claim => claim, cancellationToken)).ToLookup(
-            claim => claim.TextAt("spec", "volumeName")
-        );
-        var nodes = await new ObjectList(api, NodeType).SelectAsync(node => node, cancellationToken);
+        var claims = (
+            await new ObjectList(api, ApiTypes.Claims).SelectAsync(claim => claim, cancellationToken)
+        ).ToLookup(claim => claim.TextAt("spec", "volumeName"));
+        var nodes = await new ObjectList(api, ApiTypes.Nodes).SelectAsync(node => node, cancellationToken);
         return new ClusterStorage(
             [.. volumes.Select(volume => Bind(volume, claims[volume.TextAt("metadata", "name")]))],
             nodes.ToDictionary(node => node.TextAt("metadata", "name")!),
@@ -81,7 +70,12 @@ public sealed record ClusterStorage(
     public static async Task<IReadOnlyList<ClusterPod>> ReadPodsAsync(
         ApiClient api,
         CancellationToken cancellationToken
-    ) => [.. (await new ObjectList(api, PodType).SelectAsync(ClusterPod.Of, cancellationToken)).OfType<ClusterPod>()];
+    ) =>
+        [
+            .. (
+                await new ObjectList(api, ApiTypes.Pods).SelectAsync(ClusterPod.Of, cancellationToken)
+            ).OfType<ClusterPod>(),
+        ];
 
     /// <summary>The pods that use a claim now.</summary>
     /// <param name="only">The one pod to ask for, as <c>NAMESPACE/NAME</c>; null for all.</param>
@@ -94,7 +88,7 @@ public sealed record ClusterStorage(
     {
         // why a list for one pod: the account of a backup may only list
         var path = ApiPath.With(
-            ApiPath.Of(PodType, claim.Split('/')[0]),
+            ApiPath.Of(ApiTypes.Pods, claim.Split('/')[0]),
             ("fieldSelector", only is null ? null : $"metadata.name={only.Split('/')[1]}")
         );
         var list = await api.GetJsonAsync($"list the pods of {claim}", path, cancellationToken);

@@ -43,7 +43,7 @@ internal sealed class AffinityChange(ApiClient api, string folder)
         if (saved.At("spec", "claimRef") is { } claim)
         {
             await objects.RebindAsync(
-                new ObjectName(ClusterStorage.ClaimType, claim.TextAt("namespace"), claim.TextAt("name")!),
+                new ObjectName(ApiTypes.Claims, claim.TextAt("namespace"), claim.TextAt("name")!),
                 target.Volume,
                 ("dr-restore/moved-from", target.Node),
                 cancellationToken
@@ -77,5 +77,5 @@ internal sealed class AffinityChange(ApiClient api, string folder)
     }
 
     private Task<JsonObject?> FindNodeAsync(string node, CancellationToken cancellationToken) =>
-        api.FindAsync(new ObjectName(ClusterStorage.NodeType, null, node), cancellationToken);
+        api.FindAsync(new ObjectName(ApiTypes.Nodes, null, node), cancellationToken);
 }

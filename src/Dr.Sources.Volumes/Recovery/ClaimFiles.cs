@@ -45,11 +45,7 @@ internal sealed class ClaimFiles(VolumeTools tools, TargetApi api)
         if (volumes.Fills.Where(fill => fill.Mode == FillMode.NewClaim).ToList() is [_, ..] fills)
         {
             using var client = await api.ConnectAsync(cancellationToken);
-            var classes = await client.ListAsync(
-                new ResourceType("storage.k8s.io", "v1", "StorageClass", "storageclasses", false),
-                item => item,
-                cancellationToken
-            );
+            var classes = await client.ListAsync(ApiTypes.StorageClasses, item => item, cancellationToken);
             fills.ForEach(fill => FillPlanner.RequireProvisioner(fill, classes, cluster));
         }
 

@@ -33,7 +33,7 @@ internal sealed class ClaimFill
             $"{ClusterStorage.HelperPrefix}{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{context.Plan.Run} {fill.Claim}")))[..12]}";
         (_api, _context, _fill, _objects) = (api, context, fill, new VolumeObjects(api, context.Folder));
         _mounted = VolumeObjects.ClaimOf(IsTemporary ? $"{ClusterStorage.TemporarySpace}/{name}" : fill.Claim);
-        _pod = new HelperPod(api, new ObjectName(ClusterStorage.PodType, _mounted.Namespace, name), _mounted.Name);
+        _pod = new HelperPod(api, new ObjectName(ApiTypes.Pods, _mounted.Namespace, name), _mounted.Name);
         _record = Path.Combine(context.Folder, $"{name}.json");
     }
 

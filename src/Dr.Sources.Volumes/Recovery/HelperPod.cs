@@ -3,15 +3,17 @@ using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.Json;
+using Dr.LiveCluster.Workloads;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Recovery;
 
-/// <summary>A pod that does nothing but make a kubelet mount a claim. It has no privileges and no token.</summary>
+/// <summary>A pod that does nothing but make a kubelet mount a claim.</summary>
 internal sealed class HelperPod(ApiClient api, ObjectName name, string claim)
 {
     private static readonly TimeSpan s_removal = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
 
     public string Name => $"{name.Namespace}/{name.Name}";
 
@@ -26,14 +28,21 @@ internal sealed class HelperPod(ApiClient api, ObjectName name, string claim)
     )
     {
         await RemoveAsync(cancellationToken);
-        var content = Content(await nodes.FindImageAsync(), nodes.Allowed, nodes.PreferredFor(snapshot));
-        await api.CreateAsync(name.Type, name.Namespace, DrJson.ToBytes(content), ApiWrite.Plain, cancellationToken);
-        var reported = "";
-        var pod = await new Poll(api.Clock, timeout).UntilAsync(
-            () => api.FindAsync(name, cancellationToken),
-            IsFinal,
-            cancellationToken
-        );
+        var preferred = nodes.PreferredFor(snapshot);
+        var helper = new TemporaryPod(name, "hold", await nodes.FindImageAsync())
+        {
+            Claim = claim,
+            Nodes = nodes.Allowed,
+            PreferredNode = preferred.TextAt("metadata", "name"),
+            // Other tainted nodes, such as control planes, may not run the driver.
+            Tolerations = preferred
+                .ListAt("spec", "taints")
+                .Select(taint => taint.TextAt("key")!)
+                .Where(key => !key.StartsWith("node.kubernetes.io/", StringComparison.Ordinal))
+                .Select(key => new { Key = key, Operator = "Exists" }),
+        };
+        var poll = new Poll(api.Clock, timeout, s_pause) { Progress = report };
+        var pod = await helper.RunAsync(api, poll, IsFinal, cancellationToken);
         return pod is not null && ClusterPod.Of(pod) is { IsRunning: true } running
             ? running
             : throw new TimeoutException(await LastWarningAsync(cancellationToken) ?? StateOf(pod));
@@ -41,9 +50,9 @@ internal sealed class HelperPod(ApiClient api, ObjectName name, string claim)
         bool IsFinal(JsonObject? found)
         {
             var isPending = found.TextAt("status", "phase") == "Pending";
-            if (isPending && StateOf(found) is var state && state != reported)
+            if (isPending)
             {
-                report(reported = state);
+                poll.Report(StateOf(found));
             }
 
             return !isPending;
@@ -55,14 +64,8 @@ internal sealed class HelperPod(ApiClient api, ObjectName name, string claim)
     public async Task RemoveAsync(CancellationToken cancellationToken)
     {
         await RequestRemovalAsync(cancellationToken);
-        if (
-            await new Poll(api.Clock, s_removal).UntilAsync(
-                () => api.FindAsync(name, cancellationToken),
-                found => found is null,
-                cancellationToken
-            )
-            is not null
-        )
+        var poll = new Poll(api.Clock, s_removal, s_pause);
+        if (!await poll.UntilAsync(async () => await api.FindAsync(name, cancellationToken) is null, cancellationToken))
         {
             throw new DrException(
                 ErrorCode.Failed,
@@ -83,25 +86,11 @@ internal sealed class HelperPod(ApiClient api, ObjectName name, string claim)
                 ?? pod.TextAt("status", "message")
                 ?? $"it is {pod.TextAt("status", "phase")}";
 
-    private static object OnNode(string node) =>
-        new
-        {
-            MatchFields = new[]
-            {
-                new
-                {
-                    Key = "metadata.name",
-                    Operator = "In",
-                    Values = new[] { node },
-                },
-            },
-        };
-
     // Only events say why a volume is not provisioned or not mounted. A temporary claim has the name of its pod.
     private async Task<string?> LastWarningAsync(CancellationToken cancellationToken)
     {
         var path = ApiPath.With(
-            ApiPath.Of(new ResourceType("", "v1", "Event", "events", true), name.Namespace),
+            ApiPath.Of(ApiTypes.Events, name.Namespace),
             ("fieldSelector", $"involvedObject.name={name.Name}")
         );
         return (await api.GetJsonAsync("list events", path, cancellationToken))
@@ -115,67 +104,5 @@ internal sealed class HelperPod(ApiClient api, ObjectName name, string claim)
             )
             .MaxBy(item => item.TextAt("lastTimestamp"), StringComparer.Ordinal)
             .TextAt("message");
-    }
-
-    private object Content(string image, IReadOnlyList<string>? allowed, JsonObject? preferred)
-    {
-        var size = new { Cpu = "100m", Memory = "32Mi" };
-        return new
-        {
-            ApiVersion = "v1",
-            Kind = "Pod",
-            Metadata = new { name.Name },
-            Spec = new
-            {
-                RestartPolicy = "Never",
-                AutomountServiceAccountToken = false,
-                TerminationGracePeriodSeconds = 1,
-                // Other tainted nodes, such as control planes, may not run the driver.
-                Tolerations = preferred
-                    .ListAt("spec", "taints")
-                    .Select(taint => taint.TextAt("key")!)
-                    .Where(key => !key.StartsWith("node.kubernetes.io/", StringComparison.Ordinal))
-                    .Select(key => new { Key = key, Operator = "Exists" }),
-                Affinity = new
-                {
-                    NodeAffinity = new
-                    {
-                        RequiredDuringSchedulingIgnoredDuringExecution = allowed is null
-                            ? null
-                            : new { NodeSelectorTerms = allowed.Select(OnNode) },
-                        PreferredDuringSchedulingIgnoredDuringExecution = preferred is null
-                            ? null
-                            : new[]
-                            {
-                                new { Weight = 100, Preference = OnNode(preferred.TextAt("metadata", "name")!) },
-                            },
-                    },
-                },
-                SecurityContext = new
-                {
-                    RunAsNonRoot = true,
-                    RunAsUser = 65534,
-                    SeccompProfile = new { Type = "RuntimeDefault" },
-                },
-                Volumes = new[] { new { Name = "data", PersistentVolumeClaim = new { ClaimName = claim } } },
-                Containers = new[]
-                {
-                    new
-                    {
-                        Name = "hold",
-                        Image = image,
-                        ImagePullPolicy = "IfNotPresent",
-                        VolumeMounts = new[] { new { Name = "data", MountPath = "/data" } },
-                        // A namespace with a quota may require them.
-                        Resources = new { Limits = size, Requests = size with { Cpu = "1m" } },
-                        SecurityContext = new
-                        {
-                            AllowPrivilegeEscalation = false,
-                            Capabilities = new { Drop = (string[])["ALL"] },
-                        },
-                    },
-                },
-            },
-        };
     }
 }

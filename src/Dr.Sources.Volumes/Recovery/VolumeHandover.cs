@@ -120,7 +120,7 @@ internal sealed class VolumeHandover(ApiClient api, VolumeObjects objects, Objec
     // A killed run may have reserved a volume that no claim has used. The claim could take that instead, with the files of another point.
     private async Task ReleaseAbandonedAsync(string own, CancellationToken cancellationToken)
     {
-        foreach (var volume in await api.ListAsync(ClusterStorage.VolumeType, volume => volume, cancellationToken))
+        foreach (var volume in await api.ListAsync(ApiTypes.Volumes, volume => volume, cancellationToken))
         {
             if (
                 volume.TextAt("metadata", "name") is { } name

@@ -10,23 +10,14 @@ namespace Dr.Sources.Volumes.Recovery;
 /// <param name="folder">Keeps each original object, from which an interrupted change continues.</param>
 internal sealed class VolumeObjects(ApiClient api, string folder)
 {
-    private static readonly ResourceType s_attachments = new(
-        "storage.k8s.io",
-        "v1",
-        "VolumeAttachment",
-        "volumeattachments",
-        false
-    );
-
     // The volume controller looks at every claim each 15 seconds.
     private static readonly TimeSpan s_binding = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(500);
 
-    public static ObjectName NameOf(string volume) => new(ClusterStorage.VolumeType, null, volume);
+    public static ObjectName NameOf(string volume) => new(ApiTypes.Volumes, null, volume);
 
     /// <param name="claim"><c>NAMESPACE/CLAIM</c>.</param>
-    public static ObjectName ClaimOf(string claim) =>
-        new(ClusterStorage.ClaimType, claim.Split('/')[0], claim.Split('/')[1]);
+    public static ObjectName ClaimOf(string claim) => new(ApiTypes.Claims, claim.Split('/')[0], claim.Split('/')[1]);
 
     public Task SaveAsync(JsonObject volume, CancellationToken cancellationToken) =>
         new LocalHost("this machine", api.Clock).PutAsync(
@@ -73,23 +64,17 @@ internal sealed class VolumeObjects(ApiClient api, string folder)
             "deletionTimestamp",
             "deletionGracePeriodSeconds"
         );
-        return api.CreateAsync(
-            ClusterStorage.VolumeType,
-            null,
-            DrJson.ToBytes(volume),
-            ApiWrite.Plain,
-            cancellationToken
-        );
+        return api.CreateAsync(ApiTypes.Volumes, null, DrJson.ToBytes(volume), ApiWrite.Plain, cancellationToken);
     }
 
     public async Task<List<ObjectName>> ListAttachmentsAsync(string volume, CancellationToken cancellationToken) =>
         [
             .. (
                 await api.ListAsync(
-                    s_attachments,
+                    ApiTypes.Attachments,
                     item =>
                         item.TextAt("spec", "source", "persistentVolumeName") == volume
-                            ? ObjectName.Of(s_attachments, item)
+                            ? ObjectName.Of(ApiTypes.Attachments, item)
                             : null,
                     cancellationToken
                 )

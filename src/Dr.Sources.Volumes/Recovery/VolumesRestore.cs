@@ -147,7 +147,7 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
 
     public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) => VolumeItems.Rows(plan, report);
 
-    private TargetApi ApiOf(Inventory inventory) => new(inventory, HostSet.Of(inventory, setup.Clock), setup.Clock);
+    private TargetApi ApiOf(Inventory inventory) => new(inventory, setup);
 
     /// <summary>The plan without the volumes of nodes that are down. In a rebuild, the preflight deals with such a node.</summary>
     private static async Task<VolumesRestorePlan> CheckTargetsAsync(

@@ -116,7 +116,7 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
         await using var gateway = new ResticGateway(local.Files, rights, random);
         for (var attempt = 1; ; attempt++)
         {
-            var port = host is SshHost ? RandomPort() : gateway.Port;
+            var port = HostSet.IsOverSsh(host) ? RandomPort() : gateway.Port;
             var command = HostCommand.Shell(
                 Prelude + script,
                 [folder, ResticGateway.UrlOf(port), ResticGateway.User, .. parameters]

@@ -19,7 +19,7 @@ public sealed record VolumeTools(string? Path, TimeProvider Clock, IRandomSource
         new(Environment.GetEnvironmentVariable("PATH"), TimeProvider.System, new SystemRandomSource());
 
     /// <summary>The host of a node that is backed up, by its name.</summary>
-    public Func<string, SshAccess, IHost> Connect { get; init; } = (name, access) => new SshHost(name, access, Clock);
+    public Func<string, SshAccess, IHost> Connect { get; init; } = (name, access) => HostSet.Reach(name, access, Clock);
 
     /// <summary>Null if restic is not installed.</summary>
     public string? Program => ProgramFor(ServerPrograms.Machine);

@@ -24,17 +24,17 @@ public sealed class KubectlNamesTests
         {
             ShortNames = ["bk"],
         },
-        CoreTypes.Claims,
+        ApiTypes.Claims,
     ];
 
     private static readonly ObjectName[] s_objects =
     [
-        new(CoreTypes.Namespaces, null, "shop"),
+        new(ApiTypes.Namespaces, null, "shop"),
         new(s_deployments, "shop", "web"),
         new(s_deployments, "default", "web"),
         new(s_baskets, "shop", "full"),
-        new(CoreTypes.Claims, "shop", "data"),
-        new(CoreTypes.Secrets, "default", "login"),
+        new(ApiTypes.Claims, "shop", "data"),
+        new(ApiTypes.Secrets, "default", "login"),
         new(s_roles, null, "system:view"),
     ];
 

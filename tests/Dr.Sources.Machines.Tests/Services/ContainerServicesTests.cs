@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using System.Text;
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
-using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;

@@ -1,8 +1,7 @@
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Modules.Workloads;
-using Dr.Sources.Kubeadm.Model;
+using Dr.LiveCluster.Workloads;
 
-namespace Dr.Sources.Kubeadm.Recovery;
+namespace Dr.LiveCluster.Verification;
 
 /// <summary>
 /// Asks the kubelets of surviving nodes which pods they run. A pod that was deleted after the snapshot has its old, ready status
@@ -48,7 +47,7 @@ internal sealed class RunningPods(ApiClient api)
 
     private async Task QueryAsync(string node, CancellationToken cancellationToken)
     {
-        var path = $"{ApiPath.Of(new ObjectName(CoreApi.Nodes, null, node))}/proxy/runningpods/";
+        var path = $"{ApiPath.Of(new ObjectName(ApiTypes.Nodes, null, node))}/proxy/runningpods/";
         try
         {
             var running = await api.AskAsync(

@@ -1,42 +1,38 @@
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Modules.Workloads;
+using Dr.LiveCluster.Rebuild;
+using Dr.LiveCluster.Workloads;
 using Dr.Recovery;
 using Dr.Recovery.Running;
-using Dr.Sources.Kubeadm.Model;
-using Dr.Sources.Kubeadm.Planning;
 
-namespace Dr.Sources.Kubeadm.Recovery;
+namespace Dr.LiveCluster.Verification;
 
 /// <summary>Verifies that the cluster works for its users: nodes, control plane, kubelets, workloads, Secrets, DNS and Services.</summary>
-internal sealed class VerifyClusterAction(KubeadmSession session) : IStepAction
+public sealed class VerifyClusterAction(string name, IRebuiltCluster cluster) : IStepAction
 {
     private const string MetadataOnly = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
-
-    // The preflight refuses machines whose clocks differ by more.
-    private static readonly TimeSpan s_clockSkew = TimeSpan.FromSeconds(5);
 
     // The scheduler retries a pod within 10 seconds after the nodes have changed.
     private static readonly TimeSpan s_settle = TimeSpan.FromSeconds(20);
 
-    public string Name => KubeadmSteps.Verify;
+    public string Name => name;
 
     public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        using var api = await session.ConnectAsync(context, cancellationToken);
+        using var api = await cluster.ConnectAsync(context, cancellationToken);
         var health = await AwaitAsync(api, context, cancellationToken);
         var (secrets, unreadable) = await CountSecretsAsync(api, cancellationToken);
         var readyNodes = health.Nodes.Where(node => node.Problem is null).Select(node => node.Name).ToList();
-        var unreachable = await new KubeletConnections(session, api).CheckAsync(readyNodes, cancellationToken);
-        var (probe, probeFinding) = await new ProbePod(session, api).RunAsync(
-            context.Plan.Run,
+        var unreachable = await new KubeletConnections(api).CheckAsync(readyNodes, cancellationToken);
+        var (probe, probeFinding) = await new ProbePod(cluster, api).RunAsync(
+            context.Plan,
             readyNodes,
             cancellationToken
         );
-        var volumes = await UnrestoredVolumes.ListAsync(api, context, cancellationToken);
-        var observation = new KubeadmObservation(
+        var volumes = await UnrestoredVolumes.ListAsync(cluster, api, context, cancellationToken);
+        var observation = new ClusterObservation(
             ClusterHealth.Count(health.ControlPlanePods),
             ClusterHealth.Count(health.Nodes),
             ClusterHealth.Count(health.Workloads),
@@ -60,9 +56,12 @@ internal sealed class VerifyClusterAction(KubeadmSession session) : IStepAction
         CancellationToken cancellationToken
     )
     {
-        var (expected, running) = (Expect(context), new RunningPods(api));
-        var (changed, reported) = (session.Clock.GetTimestamp(), "");
-        return await new Poll(session.Clock, session.Settings.ReadyTimeout).UntilAsync(
+        var (expected, running) = (cluster.Expect(context), new RunningPods(api));
+        var (poll, stuck) = (
+            new Poll(api.Clock, cluster.ReadyTimeout) { Progress = context.Report },
+            new Poll(api.Clock, s_settle)
+        );
+        return await poll.UntilAsync(
             () => ReadAsync(api, context.Plan, expected, running, cancellationToken),
             IsFinal,
             cancellationToken
@@ -70,30 +69,14 @@ internal sealed class VerifyClusterAction(KubeadmSession session) : IStepAction
 
         bool IsFinal(ClusterHealth health)
         {
-            if (Describe(health) is var text && text != reported)
+            poll.Report(Describe(health));
+            if (!health.IsStuck)
             {
-                context.Report(reported = text);
+                stuck.Restart();
             }
 
-            changed = health.IsStuck ? changed : session.Clock.GetTimestamp();
-            return health.IsReady || session.Clock.GetElapsedTime(changed) > s_settle;
+            return health.IsReady || stuck.IsOver;
         }
-    }
-
-    private ExpectedCluster Expect(StepContext context)
-    {
-        var (plan, nodes) = (context.Plan, KubeadmSteps.NodesOf(context.Plan));
-        return new ExpectedCluster(
-            [.. nodes.Select(host => host.Name)],
-            [.. nodes.Where(KubeadmSteps.IsControlPlane).Select(host => host.Name)],
-            plan.Origin.Replaced is null ? session.Material.Cluster.ReadyWorkloads : [],
-            [.. nodes.Select(host => host.Name).Where(name => !JoinedHosts.Include(context, name))],
-            plan.PlannedAt - s_clockSkew,
-            ChecksAllNodes: plan.Origin.Replaced is null
-        )
-        {
-            Components = [.. session.Material.Files.Components],
-        };
     }
 
     private static async Task<ClusterHealth> ReadAsync(
@@ -105,7 +88,7 @@ internal sealed class VerifyClusterAction(KubeadmSession session) : IStepAction
     )
     {
         var nodes = await api.ListAsync(
-            CoreApi.Nodes,
+            ApiTypes.Nodes,
             node =>
                 (
                     node.TextAt("metadata", "name")!,
@@ -117,7 +100,7 @@ internal sealed class VerifyClusterAction(KubeadmSession session) : IStepAction
         );
         var heartbeats = await Heartbeats.ReadAsync(api, plan, cancellationToken);
         var pods = await running.CheckAsync(
-            await api.ListAsync(CoreApi.Pods, PodState.Of, cancellationToken),
+            await api.ListAsync(ApiTypes.Pods, PodState.Of, cancellationToken),
             pod =>
                 expected.Workloads.Contains(pod.Owner)
                 && pod.Node is { } node
@@ -131,7 +114,7 @@ internal sealed class VerifyClusterAction(KubeadmSession session) : IStepAction
             nodes.ToDictionary(),
             heartbeats,
             pods,
-            await api.ListWorkloadsAsync(cancellationToken)
+            await Workload.ListAsync(api, cancellationToken)
         )
         {
             Blocked = await BlockedWorkloads.ReadAsync(api, null, expected.RestartedAfter, cancellationToken),
@@ -148,7 +131,7 @@ internal sealed class VerifyClusterAction(KubeadmSession session) : IStepAction
         {
             return (
                 (
-                    await new ObjectList(api, CoreApi.Secrets, accept: MetadataOnly).SelectAsync(
+                    await new ObjectList(api, ApiTypes.Secrets, accept: MetadataOnly).SelectAsync(
                         _ => true,
                         cancellationToken
                     )

@@ -1,9 +1,9 @@
 using Dr.Findings;
-using Dr.Modules.Workloads;
-using Dr.Sources.Kubeadm.Model;
-using Dr.Sources.Kubeadm.Planning;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.LiveCluster.Rebuild;
+using Dr.LiveCluster.Workloads;
 
-namespace Dr.Sources.Kubeadm.Recovery;
+namespace Dr.LiveCluster.Verification;
 
 /// <summary>Decides from one reading of the cluster what is ready. A status that may still be the snapshot's counts as not ready. Pure.</summary>
 /// <param name="nodes">By name: why the node is not Ready; null if its status says that it is.</param>
@@ -89,7 +89,7 @@ internal sealed class ClusterHealth(
     private Readiness ControlPlanePod(string name) =>
         new(
             name,
-            pods.FirstOrDefault(pod => pod.Namespace == CoreApi.KubeSystem && pod.Name == name) is { } found
+            pods.FirstOrDefault(pod => pod.Namespace == ApiCalls.KubeSystem && pod.Name == name) is { } found
                 ? ProblemOf(found, wasRestarted: true)
                 : "the pod does not exist"
         );
@@ -118,20 +118,4 @@ internal sealed class ClusterHealth(
                 $"{readiness.Name} is not ready: {readiness.Problem}",
                 hint(readiness.Name)
             ));
-}
-
-/// <summary>What must be ready at the end of a run.</summary>
-/// <param name="NewNodes">Machines that were empty: a container there counts only if it started after <paramref name="RestartedAfter"/>.</param>
-/// <param name="ChecksAllNodes">Whether nodes that the run did not set up must be ready too.</param>
-internal sealed record ExpectedCluster(
-    IReadOnlyList<string> Nodes,
-    IReadOnlyList<string> ControlPlanes,
-    IReadOnlyList<string> Workloads,
-    IReadOnlyList<string> NewNodes,
-    DateTimeOffset RestartedAfter,
-    bool ChecksAllNodes
-)
-{
-    /// <summary>The static pods of each control plane.</summary>
-    public IReadOnlyList<string> Components { get; init; } = StaticPod.Components;
 }

@@ -1,4 +1,4 @@
-namespace Dr.Modules.Workloads;
+namespace Dr.LiveCluster.Workloads;
 
 /// <summary>Whether a node, pod or workload is ready.</summary>
 /// <param name="Problem">Null if it is ready.</param>

@@ -1,22 +1,21 @@
 using Dr.Findings;
 using Dr.Recovery.Running;
-using Dr.Sources.Kubeadm.Planning;
 
-namespace Dr.Sources.Kubeadm.Recovery;
+namespace Dr.LiveCluster.Rebuild;
 
 /// <summary>Begins the <see cref="WebhookExemption"/>.</summary>
-internal sealed class SuspendWebhooksAction(KubeadmSession session) : IStepAction
+public sealed class SuspendWebhooksAction(string name, IRebuiltCluster cluster) : IStepAction
 {
     // Each API server learns of the change through a watch.
     private static readonly TimeSpan s_propagation = TimeSpan.FromSeconds(2);
 
-    public string Name => KubeadmSteps.SuspendWebhooks;
+    public string Name => name;
 
     public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        using var api = await session.ConnectAsync(context, cancellationToken);
+        using var api = await cluster.ConnectAsync(context, cancellationToken);
         var exemption = new WebhookExemption(api);
         var webhooks = await exemption.ListAsync(cancellationToken);
         if (webhooks.Count == 0 || !exemption.IsSupported)
@@ -26,8 +25,8 @@ internal sealed class SuspendWebhooksAction(KubeadmSession session) : IStepActio
             );
         }
 
-        var spaces = await exemption.BeginAsync(webhooks, cancellationToken);
-        await Task.Delay(s_propagation, session.Clock, cancellationToken);
+        var spaces = await exemption.BeginAsync(webhooks, cluster.BootstrapGroup, cancellationToken);
+        await Task.Delay(s_propagation, api.Clock, cancellationToken);
         var names = webhooks.Select(hook => hook.Configuration).Distinct().ToList();
         return StepOutcome.Of(
             string.Join(", ", names),

@@ -1,10 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Modules.Workloads;
-using Dr.Sources.Kubeadm.Model;
 
-namespace Dr.Sources.Kubeadm.Recovery;
+namespace Dr.LiveCluster.Rebuild;
 
 /// <summary>
 /// Lets a cluster start although its admission webhooks are down. A match condition exempts Dr, the nodes, the control plane and the
@@ -17,23 +15,7 @@ internal sealed class WebhookExemption(ApiClient api)
     private const string Conditions = "matchConditions";
     private const int MaxAttempts = 5;
 
-    private static readonly ResourceType[] s_types =
-    [
-        new(
-            "admissionregistration.k8s.io",
-            "v1",
-            "MutatingWebhookConfiguration",
-            "mutatingwebhookconfigurations",
-            false
-        ),
-        new(
-            "admissionregistration.k8s.io",
-            "v1",
-            "ValidatingWebhookConfiguration",
-            "validatingwebhookconfigurations",
-            false
-        ),
-    ];
+    private static readonly ResourceType[] s_types = [ApiTypes.MutatingWebhooks, ApiTypes.ValidatingWebhooks];
 
     private static readonly string[] s_users =
     [
@@ -65,11 +47,12 @@ internal sealed class WebhookExemption(ApiClient api)
     /// <returns>The exempt namespaces: kube-system, those that serve a webhook, and those with a DaemonSet on the host network.</returns>
     public async Task<IReadOnlyList<string>> BeginAsync(
         IReadOnlyList<Webhook> webhooks,
+        string bootstrapGroup,
         CancellationToken cancellationToken
     )
     {
         var agents = await api.ListAsync(
-            Workload.Types.Single(type => type.Kind == "DaemonSet"),
+            ApiTypes.DaemonSets,
             set => set.IsTrueAt("spec", "template", "spec", "hostNetwork") ? set.TextAt("metadata", "namespace") : null,
             cancellationToken
         );
@@ -78,23 +61,23 @@ internal sealed class WebhookExemption(ApiClient api)
             .. agents
                 .Concat(webhooks.Select(hook => hook.Namespace))
                 .OfType<string>()
-                .Append(CoreApi.KubeSystem)
+                .Append(ApiCalls.KubeSystem)
                 .Distinct()
                 .Order(StringComparer.Ordinal),
         ];
-        await SetAsync(Expression(spaces), cancellationToken);
+        await SetAsync(Expression(spaces, bootstrapGroup), cancellationToken);
         return spaces;
     }
 
     public Task EndAsync(CancellationToken cancellationToken) => SetAsync(null, cancellationToken);
 
     // The webhook is called if this is true.
-    private static string Expression(IReadOnlyList<string> spaces)
+    private static string Expression(IReadOnlyList<string> spaces, string bootstrapGroup)
     {
         string[] groups =
         [
             "system:nodes",
-            JoinNodeAction.BootstrapGroup,
+            bootstrapGroup,
             .. spaces.Select(space => $"system:serviceaccounts:{space}"),
         ];
         return $"""

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
 
-namespace Dr.Modules.Workloads;
+namespace Dr.LiveCluster.Workloads;
 
 /// <summary>What the verification of a restore needs to know of a pod.</summary>
 /// <param name="Owner">See <see cref="Workload.OwnerOf"/>.</param>
@@ -20,8 +20,6 @@ public sealed record PodState(
     bool IsStuck
 )
 {
-    public static ResourceType Type { get; } = new("", "v1", "Pod", "pods", true);
-
     public string? Uid { get; init; }
 
     public static PodState Of(JsonObject pod) =>

@@ -1,6 +1,6 @@
 using Dr.Infrastructure.Hosts;
 
-namespace Dr.Sources.Kubeadm.Recovery;
+namespace Dr.LiveCluster.Verification;
 
 /// <summary>Tests DNS and a Service from inside a pod that has no tools: the node's own programs run in the pod's network namespace.</summary>
 internal static class PodNetworkProbe

@@ -1,11 +1,10 @@
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Recovery;
-using Dr.Sources.Kubeadm.Model;
 
-namespace Dr.Sources.Kubeadm.Recovery;
+namespace Dr.LiveCluster.Rebuild;
 
 /// <summary>Finds the nodes whose kubelet is running. Node objects do not show this: they come from the snapshot, and stay Ready for minutes.</summary>
-internal static class Heartbeats
+public static class Heartbeats
 {
     /// <summary>A kubelet renews its Lease every 10 seconds. This is Kubernetes' own grace period for a node.</summary>
     public static readonly TimeSpan Grace = TimeSpan.FromSeconds(50);
@@ -16,7 +15,7 @@ internal static class Heartbeats
         CancellationToken cancellationToken
     )
     {
-        var leases = await new ObjectList(api, CoreApi.Leases, "kube-node-lease").SelectAsync(
+        var leases = await new ObjectList(api, ApiTypes.Leases, "kube-node-lease").SelectAsync(
             lease => (Node: lease.TextAt("metadata", "name")!, Renewed: lease.TimeAt("spec", "renewTime")),
             cancellationToken
         );

@@ -1,32 +1,30 @@
 using System.Text.Json.Nodes;
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Modules.Restores;
+using Dr.LiveCluster.Rebuild;
+using Dr.LiveCluster.Workloads;
 using Dr.Recovery.Running;
-using Dr.Sources.Kubeadm.Model;
-using Dr.Sources.Kubeadm.Planning;
 
-namespace Dr.Sources.Kubeadm.Recovery;
+namespace Dr.LiveCluster.Verification;
 
 /// <summary>Lists the PersistentVolumes whose data the run did not restore.</summary>
 internal static class UnrestoredVolumes
 {
     public static async Task<IReadOnlyList<Finding>> ListAsync(
+        IRebuiltCluster cluster,
         ApiClient api,
         StepContext context,
         CancellationToken cancellationToken
     )
     {
-        var (plan, restored) = (context.Plan, RestoredVolumes.In(context));
-        var replaced = KubeadmSteps
-            .NodesOf(plan)
-            .Select(host => plan.Inventory.RequiredKubeadm.PredecessorOf(host.Name))
-            .ToList();
+        var (plan, restored) = (context.Plan, IRestoredVolumes.In(context));
         // why: replacing a control plane affects only the volumes on that machine
         var findings = await api.ListAsync(
-            CoreApi.Volumes,
+            ApiTypes.Volumes,
             volume =>
-                plan.Origin.Replaced is null || NodesOf(volume).Intersect(replaced).Any() ? Describe(volume) : null,
+                plan.Origin.Replaced is null || NodesOf(volume).Any(node => cluster.Concerns(plan, node))
+                    ? Describe(volume)
+                    : null,
             cancellationToken
         );
         return [.. findings.OfType<Finding>().ExceptBy(restored, finding => finding.Subject)];

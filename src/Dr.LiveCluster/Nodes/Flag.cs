@@ -1,4 +1,4 @@
-namespace Dr.Sources.Kubeadm.Model;
+namespace Dr.LiveCluster.Nodes;
 
 /// <summary>A command-line flag, without the leading dashes.</summary>
 public sealed record Flag(string Name, string Value)

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
 
-namespace Dr.Modules.Workloads;
+namespace Dr.LiveCluster.Workloads;
 
 /// <summary>A Deployment, StatefulSet or DaemonSet.</summary>
 /// <param name="Name">As <c>Kind/namespace/name</c>.</param>
@@ -9,11 +9,7 @@ namespace Dr.Modules.Workloads;
 public sealed record Workload(string Name, long Desired, long Ready)
 {
     public static IReadOnlyList<ResourceType> Types { get; } =
-    [
-        new("apps", "v1", "Deployment", "deployments", true),
-        new("apps", "v1", "StatefulSet", "statefulsets", true),
-        new("apps", "v1", "DaemonSet", "daemonsets", true),
-    ];
+    [ApiTypes.Deployments, ApiTypes.StatefulSets, ApiTypes.DaemonSets];
 
     /// <summary>Why its ready pods are not enough, see <see cref="Rollouts"/>; null if they are, or if any spec counts.</summary>
     public string? Rollout { get; init; }
@@ -44,5 +40,13 @@ public sealed record Workload(string Name, long Desired, long Ready)
             : kind == "ReplicaSet" && name.EndsWith($"-{pod.Label("pod-template-hash")}", StringComparison.Ordinal)
                 ? $"Deployment/{space}/{name[..name.LastIndexOf('-')]}"
             : $"{kind}/{space}/{name}";
+    }
+
+    public static async Task<IReadOnlyList<Workload>> ListAsync(ApiClient api, CancellationToken cancellationToken)
+    {
+        var lists = await Task.WhenAll(
+            Types.Select(type => api.ListAsync(type, content => Of(type, content), cancellationToken))
+        );
+        return [.. lists.SelectMany(list => list)];
     }
 }

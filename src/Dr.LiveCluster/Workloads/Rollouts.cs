@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
 
-namespace Dr.Modules.Workloads;
+namespace Dr.LiveCluster.Workloads;
 
 /// <summary>Reads from a workload's status whether its pods have its current spec. Pure.</summary>
 public static class Rollouts

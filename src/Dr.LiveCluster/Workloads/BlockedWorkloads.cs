@@ -1,13 +1,11 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
 
-namespace Dr.Modules.Workloads;
+namespace Dr.LiveCluster.Workloads;
 
 /// <summary>Finds why a controller cannot create its pods, for example because of a webhook or a quota. Only an Event says so for every kind.</summary>
 public static class BlockedWorkloads
 {
-    private static readonly ResourceType s_events = new("", "v1", "Event", "events", true);
-
     /// <param name="space">Null for all namespaces.</param>
     /// <returns>The newest reason since that time, by <see cref="Workload.Name"/>.</returns>
     public static async Task<IReadOnlyDictionary<string, string>> ReadAsync(
@@ -19,7 +17,7 @@ public static class BlockedWorkloads
     {
         var events = await api.GetJsonAsync(
             "list events",
-            ApiPath.With(ApiPath.Of(s_events, space), ("fieldSelector", "reason=FailedCreate")),
+            ApiPath.With(ApiPath.Of(ApiTypes.Events, space), ("fieldSelector", "reason=FailedCreate")),
             cancellationToken
         );
         return events

@@ -1,11 +1,10 @@
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Sources.Kubeadm.Model;
 
-namespace Dr.Sources.Kubeadm.Recovery;
+namespace Dr.LiveCluster.Verification;
 
 /// <summary>Checks the connections that <c>kubectl logs</c> and <c>kubectl exec</c> need: from the API server to each kubelet.</summary>
-internal sealed class KubeletConnections(KubeadmSession session, ApiClient api)
+internal sealed class KubeletConnections(ApiClient api)
 {
     // A kubelet needs a moment to load a new certificate, and to reach the API server for its authorization.
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(20);
@@ -18,7 +17,7 @@ internal sealed class KubeletConnections(KubeadmSession session, ApiClient api)
     {
         var findings = await Task.WhenAll(
             nodes.Select(node =>
-                new Poll(session.Clock, s_timeout).UntilAsync(
+                new Poll(api.Clock, s_timeout).UntilAsync(
                     () => CheckAsync(node, cancellationToken),
                     finding => finding is null,
                     cancellationToken
@@ -30,7 +29,7 @@ internal sealed class KubeletConnections(KubeadmSession session, ApiClient api)
 
     private async Task<Finding?> CheckAsync(string node, CancellationToken cancellationToken)
     {
-        var path = $"{ApiPath.Of(new ObjectName(CoreApi.Nodes, null, node))}/proxy/healthz";
+        var path = $"{ApiPath.Of(new ObjectName(ApiTypes.Nodes, null, node))}/proxy/healthz";
         try
         {
             await api.AnswerAsync(

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
 
-namespace Dr.Sources.Kubeadm.Model;
+namespace Dr.LiveCluster.Nodes;
 
 /// <summary>A Node object, reduced to what a machine that replaces it takes over.</summary>
 /// <param name="Address">Its first InternalIP.</param>

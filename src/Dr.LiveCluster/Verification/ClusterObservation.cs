@@ -1,16 +1,16 @@
 using Dr.Modules.Topology;
 using Dr.Recovery;
 
-namespace Dr.Sources.Kubeadm.Planning;
+namespace Dr.LiveCluster.Verification;
 
-/// <summary>The state of a kubeadm cluster at the end of a run.</summary>
+/// <summary>The state of a rebuilt cluster at the end of a run.</summary>
 /// <param name="ControlPlanePods">API servers, controller managers, schedulers and etcd members.</param>
 /// <param name="Nodes">A node counts as ready only with a fresh heartbeat.</param>
 /// <param name="Workloads">Deployments, StatefulSets and DaemonSets that were ready at backup time.</param>
 /// <param name="Secrets">How many the API server read; null if it could not read them.</param>
 /// <param name="Probe">Whether a new pod resolved a Service and reached it.</param>
 /// <param name="VolumesNotRestored">Names of PersistentVolumes.</param>
-public sealed record KubeadmObservation(
+public sealed record ClusterObservation(
     ReadyCount ControlPlanePods,
     ReadyCount Nodes,
     ReadyCount Workloads,
@@ -22,9 +22,9 @@ public sealed record KubeadmObservation(
     /// <summary>The ready nodes whose kubelet the API server reaches, as for <c>kubectl logs</c>. Null in a run of an earlier release.</summary>
     public ReadyCount? Kubelets { get; init; }
 
-    internal IEnumerable<RestoreItem> ToRows() =>
+    public IEnumerable<RestoreItem> ToRows(string part) =>
         [
-            new RestoreItem(RestoreParts.Kubeadm, RestoreParts.Kubeadm)
+            new RestoreItem(part, part)
                 .Require(
                     ControlPlanePods.Ready == ControlPlanePods.Total,
                     $"{ControlPlanePods} control plane pods are ready"
@@ -35,10 +35,10 @@ public sealed record KubeadmObservation(
                     Probe == ProbeResult.NotChecked ? ItemState.NotChecked : ItemState.Reached,
                     "no pod tested the network"
                 ),
-            new RestoreItem(RestoreParts.Kubeadm, "nodes")
+            new RestoreItem(part, "nodes")
                 .Require(Nodes.Ready == Nodes.Total, $"{Nodes} are ready")
                 .Require(Kubelets?.Ready == Kubelets?.Total, $"the API server reaches {Kubelets} kubelets"),
-            new RestoreItem(RestoreParts.Kubeadm, "workloads")
+            new RestoreItem(part, "workloads")
                 .Require(Workloads.Ready == Workloads.Total, $"{Workloads} are ready")
                 .Require(VolumesNotRestored.Count == 0, "the data of some volumes was not restored"),
         ];

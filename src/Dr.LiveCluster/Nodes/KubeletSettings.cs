@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
 
-namespace Dr.Sources.Kubeadm.Model;
+namespace Dr.LiveCluster.Nodes;
 
 /// <summary>How the kubelet of one node ran.</summary>
 /// <param name="Flags">Of the process, wherever they were set.</param>

@@ -4,38 +4,30 @@ using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Json;
-using Dr.Modules.Workloads;
+using Dr.LiveCluster.Nodes;
+using Dr.LiveCluster.Workloads;
 using Dr.Recovery;
 using Dr.Recovery.Running;
-using Dr.Sources.Kubeadm.Model;
-using Dr.Sources.Kubeadm.Planning;
 
-namespace Dr.Sources.Kubeadm.Recovery;
+namespace Dr.LiveCluster.Rebuild;
 
 /// <summary>Deletes the nodes that were lost, and their pods, so that controllers create the pods elsewhere.</summary>
-internal sealed class RemoveNodesAction(KubeadmSession session) : IStepAction
+public sealed class RemoveNodesAction(string name, IRebuiltCluster cluster) : IStepAction
 {
     private const string KubeletScript = """timeout 5 bash -c ': </dev/tcp/$0/10250' "$1" """;
     private const string ReportName = "removed-nodes.json";
 
-    public string Name => KubeadmSteps.RemoveNodes;
+    public string Name => name;
 
     // A worker that was kept may have been shut down since.
     public bool RerunOnResume => true;
 
     /// <summary>The nodes that may be lost: those that are not in the inventory. A replacement considers only the nodes that it replaces.</summary>
-    public static IReadOnlyList<ClusterNode> Candidates(RestorePlan plan, IReadOnlyList<ClusterNode> nodes) =>
-        [
-            .. nodes.Where(node =>
-                KubeadmSteps.NodesOf(plan.Inventory).All(host => host.Name != node.Name)
-                && (
-                    plan.Origin.Replaced is null
-                    || KubeadmSteps
-                        .NodesOf(plan)
-                        .Any(host => plan.Inventory.RequiredKubeadm.PredecessorOf(host.Name) == node.Name)
-                )
-            ),
-        ];
+    public static IReadOnlyList<ClusterNode> Candidates(
+        IRebuiltCluster cluster,
+        RestorePlan plan,
+        IReadOnlyList<ClusterNode> nodes
+    ) => [.. nodes.Where(node => cluster.IsAbsent(node.Name) && cluster.Concerns(plan, node.Name))];
 
     /// <summary>A finding for a pod of a lost node that no controller recreates; null for any other.</summary>
     public static Finding? LostPod(JsonObject pod) =>
@@ -52,16 +44,14 @@ internal sealed class RemoveNodesAction(KubeadmSession session) : IStepAction
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        using var api = await session.ConnectAsync(context, cancellationToken);
-        var registered = await api.ListAsync(CoreApi.Nodes, ClusterNode.Of, cancellationToken);
-        var candidates = Candidates(context.Plan, registered);
-        var dropped = context
-            .Facts<JoinedHosts>(KubeadmSteps.Preflight)
-            .LaterNodes.Except(registered.Select(node => node.Name));
+        using var api = await cluster.ConnectAsync(context, cancellationToken);
+        var registered = await api.ListAsync(ApiTypes.Nodes, ClusterNode.Of, cancellationToken);
+        var candidates = Candidates(cluster, context.Plan, registered);
+        var dropped = cluster.LaterNodes(context).Except(registered.Select(node => node.Name));
         await RemoveAsync(api, context, [.. candidates.Where(node => node.IsControlPlane)], cancellationToken);
         // why: workers often survive the loss of the control plane, and reconnect by themselves
         var workers = candidates.Where(node => !node.IsControlPlane).ToList();
-        var alive = await new Poll(session.Clock, Heartbeats.Grace).UntilAsync(
+        var alive = await new Poll(api.Clock, Heartbeats.Grace).UntilAsync(
             () => Heartbeats.ReadAsync(api, context.Plan, cancellationToken),
             nodes => workers.TrueForAll(node => nodes.Contains(node.Name)),
             cancellationToken
@@ -92,11 +82,9 @@ internal sealed class RemoveNodesAction(KubeadmSession session) : IStepAction
     ) =>
         !context.Plan.Kind.IsIsolated
         && node.Address is { } address
-        && session.Inventory.Hosts.All(host => host.Address != address)
+        && context.Plan.Inventory.Hosts.All(host => host.Address != address)
         && (
-            await session
-                .Hosts[context.Facts<ReadyApiServers>(KubeadmSteps.ApiServers).Hosts[0]]
-                .RunAsync(HostCommand.Shell(KubeletScript, address), cancellationToken)
+            await cluster.ControlPlane(context).RunAsync(HostCommand.Shell(KubeletScript, address), cancellationToken)
         ).Succeeded;
 
     /// <returns>The findings for everything that this run has removed, also in earlier processes.</returns>
@@ -141,7 +129,7 @@ internal sealed class RemoveNodesAction(KubeadmSession session) : IStepAction
         foreach (var node in nodes)
         {
             // why the nodes first: the scheduler must not put the new pods there
-            await api.DeleteAsync(new ObjectName(CoreApi.Nodes, null, node.Name), cancellationToken);
+            await api.DeleteAsync(new ObjectName(ApiTypes.Nodes, null, node.Name), cancellationToken);
         }
 
         foreach (var node in nodes)
@@ -150,7 +138,7 @@ internal sealed class RemoveNodesAction(KubeadmSession session) : IStepAction
             await Parallel.ForEachAsync(
                 await api.ListPodsAsync(null, ("fieldSelector", $"spec.nodeName={node.Name}"), cancellationToken),
                 cancellationToken,
-                async (pod, stop) => await api.DeleteAsync(ObjectName.Of(CoreApi.Pods, pod!.AsObject()), stop)
+                async (pod, stop) => await api.DeleteAsync(ObjectName.Of(ApiTypes.Pods, pod!.AsObject()), stop)
             );
         }
 

@@ -1,29 +1,19 @@
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Recovery.Running;
-using Dr.Sources.Kubeadm.Planning;
 
-namespace Dr.Sources.Kubeadm.Recovery;
+namespace Dr.LiveCluster.Rebuild;
 
 /// <summary>Ends the <see cref="WebhookExemption"/>, and reports the webhooks that are still down.</summary>
-internal sealed class RestoreWebhooksAction(KubeadmSession session) : IStepAction
+public sealed class RestoreWebhooksAction(string name, IRebuiltCluster cluster) : IStepAction
 {
-    private static readonly ResourceType s_services = new("", "v1", "Service", "services", true);
-    private static readonly ResourceType s_slices = new(
-        "discovery.k8s.io",
-        "v1",
-        "EndpointSlice",
-        "endpointslices",
-        true
-    );
-
-    public string Name => KubeadmSteps.RestoreWebhooks;
+    public string Name => name;
 
     public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        using var api = await session.ConnectAsync(context, cancellationToken);
+        using var api = await cluster.ConnectAsync(context, cancellationToken);
         var exemption = new WebhookExemption(api);
         await exemption.EndAsync(cancellationToken);
         var findings = new List<Finding>();
@@ -52,9 +42,12 @@ internal sealed class RestoreWebhooksAction(KubeadmSession session) : IStepActio
 
     private static async Task<bool> IsServedAsync(ApiClient api, Webhook hook, CancellationToken cancellationToken)
     {
-        var service = await api.FindAsync(new ObjectName(s_services, hook.Namespace, hook.Service!), cancellationToken);
+        var service = await api.FindAsync(
+            new ObjectName(ApiTypes.Services, hook.Namespace, hook.Service!),
+            cancellationToken
+        );
         var path = ApiPath.With(
-            ApiPath.Of(s_slices, hook.Namespace),
+            ApiPath.Of(ApiTypes.EndpointSlices, hook.Namespace),
             ("labelSelector", $"kubernetes.io/service-name={hook.Service}")
         );
         var slices = await api.GetJsonAsync($"list the endpoints of {hook.Service}", path, cancellationToken);

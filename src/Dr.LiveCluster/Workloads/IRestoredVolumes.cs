@@ -1,0 +1,28 @@
+using System.Text.Json;
+using Dr.Json;
+using Dr.Recovery.Running;
+
+namespace Dr.LiveCluster.Workloads;
+
+/// <summary>What the facts of any step may tell other parts about storage. They need not know which step that is.</summary>
+public interface IRestoredVolumes
+{
+    /// <summary>Names of PersistentVolumes.</summary>
+    IReadOnlyList<string> RestoredVolumes { get; }
+
+    /// <summary>Names of PersistentVolumes whose storage has survived; null if there are none.</summary>
+    IReadOnlyList<string>? ReattachedVolumes { get; }
+
+    /// <summary>The claims of the restored volumes in the target, each as <c>NAMESPACE/CLAIM</c>, if the run restores claims too.</summary>
+    IReadOnlyList<string>? RestoredClaims { get; }
+
+    static IEnumerable<string> In(StepContext context) =>
+        Read(context, nameof(RestoredVolumes)).Concat(Read(context, nameof(ReattachedVolumes)));
+
+    static IEnumerable<string> ClaimsIn(StepContext context) => Read(context, nameof(RestoredClaims));
+
+    private static IEnumerable<string> Read(StepContext context, string member) =>
+        context.Ended.Values.SelectMany(outcome =>
+            outcome.Facts?[JsonNamingPolicy.CamelCase.ConvertName(member)]?.Deserialize<string[]>(DrJson.Line) ?? []
+        );
+}
