@@ -3,6 +3,7 @@ using Dr.Bench.Comparisons;
 using Dr.Bench.Measuring;
 using Dr.Bench.Results;
 using Dr.Bench.Service;
+using Dr.Infrastructure.FileSystem;
 using Dr.Pipelines.Age;
 using Dr.Proofs;
 using Dr.Randomness;
@@ -86,8 +87,8 @@ internal static class ListBench
         CancellationToken cancellationToken
     )
     {
-        using var model = await PointModel.ReadAsync(configuration, configuration.Store.File!.Root, cancellationToken);
-        BenchEnvironment.Empty(configuration.Store.File!.Root);
+        using var model = await PointModel.ReadAsync(configuration, ((FileSystemStoreOptions)configuration.Store.Settings).Root, cancellationToken);
+        BenchEnvironment.Empty(((FileSystemStoreOptions)configuration.Store.Settings).Root);
         var layout = new StoreLayout(configuration.Store.Prefix, configuration.Clusters[0].Name);
         for (var age = 1; age <= count; age++)
         {

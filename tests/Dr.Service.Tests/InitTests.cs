@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Dr.Application.Configuration;
+using Dr.Infrastructure.S3;
 using Dr.Sources.Keys.Capture;
 using Dr.Sources.Kubernetes.Capture;
 using Dr.Sources.MySql.Capture;
@@ -66,7 +67,7 @@ public sealed partial class InitTests : IDisposable
         var read = DrConfiguration.Read(_fixture.PathOf("dr.yaml"), _ => null);
 
         var only = Assert.Single(read.Clusters);
-        Assert.Equal("recovery-points", read.Store.S3!.Bucket);
+        Assert.Equal("recovery-points", ((S3StoreOptions)read.Store.Settings).Bucket);
         Assert.NotNull(only.Source<MySqlOptions>());
         Assert.NotNull(only.Source<ObjectOptions>());
         Assert.NotNull(only.Source<KeyCaptureOptions>());

@@ -1,5 +1,6 @@
 using Dr.Application.Configuration;
 using Dr.Errors;
+using Dr.Infrastructure.S3;
 using Dr.Pipelines.Age;
 using Dr.Randomness;
 using Dr.Recovery;
@@ -45,7 +46,14 @@ public sealed class ConfigurationTextTests
         var read = DrConfiguration.Parse($"{text}", "/nowhere/dr.yaml", _ => null);
 
         var options = read.Clusters[0];
-        Assert.Equal(("points", "site/a", true), (read.Store.S3!.Bucket, read.Store.Prefix, read.Store.S3.PathStyle));
+        Assert.Equal(
+            ("points", "site/a", true),
+            (
+                ((S3StoreOptions)read.Store.Settings).Bucket,
+                read.Store.Prefix,
+                ((S3StoreOptions)read.Store.Settings).PathStyle
+            )
+        );
         Assert.Equal(
             (distribution != "unknown", distribution == "kubeadm", distribution == "rke2"),
             (

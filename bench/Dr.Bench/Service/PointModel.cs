@@ -2,6 +2,7 @@ using Dr.Application.Configuration;
 using Dr.Capture;
 using Dr.Catalogs;
 using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.FileSystem;
 using Dr.Json;
 using Dr.Manifests;
 using Dr.Pipelines.Age;
@@ -57,7 +58,7 @@ internal sealed class PointModel : IDisposable
         var artifacts = new Dictionary<string, byte[]>();
         foreach (var entry in manifest.Artifacts)
         {
-            var path = Path.Join(configuration.Store.File!.Root, $"{points.Layout.InPoint(point.Id, entry.Key)}");
+            var path = Path.Join(((FileSystemStoreOptions)configuration.Store.Settings).Root, $"{points.Layout.InPoint(point.Id, entry.Key)}");
             artifacts[entry.Key] = await File.ReadAllBytesAsync(path, cancellationToken);
         }
 

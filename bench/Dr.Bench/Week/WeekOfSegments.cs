@@ -1,6 +1,7 @@
 using Dr.Application.Configuration;
 using Dr.Bench.Service;
 using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.FileSystem;
 using Dr.Proofs;
 using Dr.Segments;
 using Dr.Stores;
@@ -27,7 +28,7 @@ internal sealed class WeekOfSegments(
     public async Task WriteAsync(CancellationToken cancellationToken)
     {
         using var points = new ConfiguredPoints(recorded, recorded.Clusters[0], environment);
-        using var model = await PointModel.ReadAsync(recorded, week.Store.File!.Root, cancellationToken);
+        using var model = await PointModel.ReadAsync(recorded, ((FileSystemStoreOptions)week.Store.Settings).Root, cancellationToken);
         var ids = new List<RecoveryPointId>();
         foreach (var time in Enumerable.Range(0, Days).Select(day => _start.AddDays(day)))
         {

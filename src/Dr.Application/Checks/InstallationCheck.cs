@@ -159,7 +159,7 @@ public sealed class InstallationCheck(
     }
 
     private async Task CheckRulesAsync(IObjectStore store, StoreLayout layout, CancellationToken cancellationToken) =>
-        _list.Find(store is S3ObjectStore bucket ? await bucket.CheckRulesAsync(layout, cancellationToken) : []);
+        _list.Find(store is ICheckedStore server ? await server.CheckRulesAsync(layout, cancellationToken) : []);
 
     private Task<string> CheckSources(ClusterOptions cluster) =>
         cluster.HasSource

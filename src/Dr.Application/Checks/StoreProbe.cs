@@ -13,12 +13,12 @@ internal sealed class StoreProbe(IObjectStore store, StoreLayout layout, IRandom
     public async Task<string> RunAsync(CancellationToken cancellationToken)
     {
         var result = await ProbeAsync(store.PutAsync, cancellationToken);
-        if (store is not S3ObjectStore bucket)
+        if (store is not ICheckedStore server)
         {
             return result;
         }
 
-        await ProbeAsync((key, content, stop) => bucket.PutAsync(key, content, inParts: true, stop), cancellationToken);
+        await ProbeAsync(server.PutInPartsAsync, cancellationToken);
         return $"{result}, also as a multipart upload";
     }
 

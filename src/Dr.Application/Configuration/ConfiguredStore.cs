@@ -9,17 +9,7 @@ namespace Dr.Application.Configuration;
 public static class ConfiguredStore
 {
     public static IObjectStore Open(StoreOptions options, ProgramEnvironment environment) =>
-        options.S3 is { } s3
-            ? new S3ObjectStore(
-                s3 with
-                {
-                    Ca = s3.Ca ?? environment.Variable("AWS_CA_BUNDLE"),
-                    Retry = s3.Retry with { OnRetry = environment.OnStoreRetry },
-                },
-                environment.Clock,
-                environment.Random
-            )
-            : new FileSystemObjectStore(options.File!, environment.Clock, environment.Random);
+        options.Settings.Open(environment);
 
     /// <summary>A read-only view that cannot be cast back to the writable store.</summary>
     public static IObjectReader OpenReader(StoreOptions options, ProgramEnvironment environment) =>

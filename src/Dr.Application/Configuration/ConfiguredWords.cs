@@ -33,7 +33,7 @@ public static class ConfiguredWords
             PointSelector.Latest,
             PointSelector.LatestProven,
             PointSelector.Previous,
-            .. configuration.Store.File is null
+            .. !configuration.Store.Settings.IsLocal
                 ? []
                 : configuration.Clusters.SelectMany(Ids(configuration, environment)),
         ];

@@ -18,12 +18,7 @@ public static class CopyQuery
     )
         where T : class
     {
-        var store = copy.Store.S3 is { } s3
-            ? copy.Store with
-            {
-                S3 = s3 with { Retry = s3.Retry with { MaxAttempts = 1 } },
-            }
-            : copy.Store;
+        var store = copy.Store.WithoutRetries();
         try
         {
             // On its own thread, because a file system that hangs cannot be cancelled.

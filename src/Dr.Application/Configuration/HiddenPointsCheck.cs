@@ -23,17 +23,14 @@ public static class HiddenPointsCheck
         bool newestOnly = false
     )
     {
-        if (configuration.Store.S3 is not { AsOf: null } s3)
+        var once = configuration.Store.WithoutRetries();
+        var bucket = ConfiguredStore.Open(once, environment);
+        using var connections = bucket as IDisposable;
+        if (once.Settings.IsReadOnly || bucket is not IVersionedStore versions)
         {
             return null;
         }
 
-        // The store may be down, and the user is waiting for the command's own error.
-        var once = configuration.Store with
-        {
-            S3 = s3 with { Retry = s3.Retry with { MaxAttempts = 1 } },
-        };
-        using var bucket = (S3ObjectStore)ConfiguredStore.Open(once, environment);
         var layout = new StoreLayout(once.Prefix, cluster);
         try
         {
@@ -44,7 +41,7 @@ public static class HiddenPointsCheck
                 markers.Of(StoreMarkers.Accepted).LastOrDefault().WrittenAt
             );
             return
-                await bucket.FindHiddenAsync(
+                await versions.FindHiddenAsync(
                     layout,
                     id => isWanted(id) && !pruned.Contains(id) && !visible.Exists(other => other > id),
                     cancellationToken

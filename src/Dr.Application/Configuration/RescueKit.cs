@@ -147,19 +147,10 @@ public sealed class RescueKit
         ).WithState(state);
 
         StoreOptions Portable(StoreOptions store) =>
-            store.S3 is not { } s3
-                ? store
-                : store with
-                {
-                    S3 = s3 with
-                    {
-                        Profile =
-                            variable("AWS_ACCESS_KEY_ID") is null && variable("AWS_PROFILE") is null
-                                ? s3.Profile
-                                : null,
-                        Ca = s3.Ca is null ? null : WriteAuthority(state),
-                    },
-                };
+            store with
+            {
+                Settings = store.Settings.FromKit(variable, () => WriteAuthority(state)),
+            };
     }
 
     // The S3 client needs a file.

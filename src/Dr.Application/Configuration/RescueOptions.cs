@@ -70,21 +70,8 @@ public static class RescueOptions
                 invocation.ProgramEnvironment.Variable
             )
             .Store;
-        return configuration with
-        {
-            Store = moved switch
-            {
-                { File.Root: var root } => moved with
-                {
-                    Prefix = Directory.Exists(Path.Combine(root, old.Prefix)) ? old.Prefix : "",
-                },
-                _ when endpoint is null && old.S3 is not null => moved with
-                {
-                    S3 = old.S3 with { Bucket = moved.S3!.Bucket },
-                },
-                _ => moved,
-            },
-        };
+        var (settings, prefix) = moved.Settings.MovedFrom(old.Settings, old.Prefix, moved.Prefix);
+        return configuration with { Store = moved with { Settings = settings, Prefix = prefix } };
     }
 
     private static string? ValueOf(Invocation invocation, string name) =>

@@ -20,7 +20,7 @@ public sealed class StoreAsOfOption : Option<string>
     /// <exception cref="DrException">The option is given (<see cref="ErrorCode.Usage"/>).</exception>
     public static void Refuse(DrConfiguration configuration, string what)
     {
-        if (configuration.Store.S3?.AsOf is not null)
+        if (configuration.Store.Settings.IsReadOnly)
         {
             throw new DrException(
                 ErrorCode.Usage,
@@ -40,13 +40,13 @@ public sealed class StoreAsOfOption : Option<string>
         }
 
         var time = _time ??= invocation.ReadTime(text, Name);
-        var s3 =
-            configuration.Store.S3
+        var earlier =
+            configuration.Store.Settings.At(time)
             ?? throw new DrException(
                 ErrorCode.Usage,
                 $"{Name} needs a versioned bucket, but the store '{configuration.StoreName}' is a directory",
                 "select a bucket with --store, or configure a snapshot of the file system as the store"
             );
-        return configuration with { Store = configuration.Store with { S3 = s3 with { AsOf = time } } };
+        return configuration with { Store = configuration.Store with { Settings = earlier } };
     }
 }

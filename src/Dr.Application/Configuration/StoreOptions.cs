@@ -1,5 +1,7 @@
 using Dr.Infrastructure.FileSystem;
+using Dr.Infrastructure.Retrying;
 using Dr.Infrastructure.S3;
+using Dr.Infrastructure.Stores;
 using Dr.Infrastructure.Yaml;
 using Dr.Stores;
 
@@ -8,9 +10,7 @@ namespace Dr.Application.Configuration;
 /// <summary>Where recovery points are stored: exactly one kind of store.</summary>
 public sealed record StoreOptions
 {
-    public FileSystemStoreOptions? File { get; init; }
-
-    public S3StoreOptions? S3 { get; init; }
+    public required IStoreSettings Settings { get; init; }
 
     /// <summary>The part of the bucket or folder that is Dr's; may be empty.</summary>
     public string Prefix { get; init; } = "";
@@ -24,23 +24,28 @@ public sealed record StoreOptions
     /// <summary>The rate limit for reading points. Only <c>dr-service</c> sets it; a restore is never throttled.</summary>
     public BandwidthLimiter? Reading { get; init; }
 
-    /// <summary>Equal for two stores that are evidently the same; null if it is not configured correctly.</summary>
-    internal string? Location =>
-        S3 is { } s3 ? $"{s3.Endpoint} {s3.Bucket}/{Prefix}"
-        : File is { Root: [_, ..] root } ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(Path.Join(root, Prefix)))
-        : null;
+    internal string? Location => Settings.Locate(Prefix);
+
+    /// <summary>For a request that must not keep the user waiting if the store is down.</summary>
+    public StoreOptions WithoutRetries() => WithRetry(retry => retry with { MaxAttempts = 1 });
+
+    public StoreOptions WithRetry(Func<RetryOptions, RetryOptions> change) =>
+        this with
+        {
+            Settings = Settings.WithRetry(change),
+        };
 
     /// <param name="what">The section, for errors.</param>
     internal static StoreOptions Bind(YamlSection section, string what = "'store'")
     {
+        IStoreSettings?[] kinds = [section.Section("file", BindFile), section.Section("s3", S3Binding.Bind)];
         var options = new StoreOptions
         {
-            File = section.Section("file", BindFile),
-            S3 = section.Section("s3", S3Binding.Bind),
+            Settings = kinds.LastOrDefault(kind => kind is not null) ?? new FileSystemStoreOptions { Root = "" },
             Prefix = section.Optional("prefix", ValidPrefix, ""),
             Bandwidth = section.Optional<long?>("bandwidth", ValidBandwidth, null),
         };
-        if (options.File is null == options.S3 is null)
+        if (kinds.Count(kind => kind is not null) != 1)
         {
             section.Problem($"{what} must hold exactly one of 'file' and 's3'");
         }

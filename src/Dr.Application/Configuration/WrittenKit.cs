@@ -27,7 +27,7 @@ public sealed record WrittenKit(
     public static IReadOnlyList<string> StoresOf(DrConfiguration configuration) =>
         [
             .. from store in configuration.Copies.Select(copy => copy.Store).Prepend(configuration.Using(null).Store)
-            select store.S3?.Ca is { } authority
+            select store.Settings.Ca is { } authority
                 ? $"{store.Location} with the CA {Digest.Of(File.ReadAllBytes(authority))}".Trim()
                 : $"{store.Location}".Trim(),
         ];

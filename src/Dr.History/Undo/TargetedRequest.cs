@@ -1,4 +1,3 @@
-using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.History.Browsing;
 using Dr.Infrastructure.KubernetesApi;

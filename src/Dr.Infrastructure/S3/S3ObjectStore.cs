@@ -22,6 +22,8 @@ public sealed class S3ObjectStore
         IGuardedObjects,
         ILockingStore,
         IBatchDeletion,
+        IVersionedStore,
+        ICheckedStore,
         IDisposable
 {
     private static readonly TimeSpan UndoTime = TimeSpan.FromSeconds(20);
@@ -74,8 +76,10 @@ public sealed class S3ObjectStore
     public Task PutAsync(ObjectKey key, Stream content, CancellationToken cancellationToken) =>
         PutAsync(key, content, inParts: false, cancellationToken);
 
-    /// <param name="inParts">Use a multipart upload for a small object too, in order to test it.</param>
-    public async Task PutAsync(ObjectKey key, Stream content, bool inParts, CancellationToken cancellationToken)
+    public Task PutInPartsAsync(ObjectKey key, Stream content, CancellationToken cancellationToken) =>
+        PutAsync(key, content, inParts: true, cancellationToken);
+
+    private async Task PutAsync(ObjectKey key, Stream content, bool inParts, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         RefuseChange(key);
@@ -160,12 +164,11 @@ public sealed class S3ObjectStore
     public Task ExtendLockAsync(ObjectKey key, DateTimeOffset until, CancellationToken cancellationToken) =>
         _locking!.LockAsync($"{key}", null, until, keepsMode: true, cancellationToken);
 
-    /// <inheritdoc cref="HiddenPoints.FindAsync" path="/returns"/>
     public Task<HiddenPoints?> FindHiddenAsync(
         StoreLayout layout,
         Func<RecoveryPointId, bool> isWanted,
         CancellationToken cancellationToken
-    ) => HiddenPoints.FindAsync(new S3Versions(_requests), layout, _locking is not null, isWanted, cancellationToken);
+    ) => S3HiddenPoints.FindAsync(new S3Versions(_requests), layout, _locking is not null, isWanted, cancellationToken);
 
     /// <inheritdoc cref="S3BucketRules"/>
     public Task<IReadOnlyList<Finding>> CheckRulesAsync(StoreLayout layout, CancellationToken cancellationToken) =>

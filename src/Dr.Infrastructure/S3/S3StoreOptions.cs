@@ -1,10 +1,13 @@
+using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Retrying;
+using Dr.Infrastructure.Stores;
+using Dr.Stores;
 
 namespace Dr.Infrastructure.S3;
 
 /// <summary>The settings of a bucket. Holds no secret: credentials come from the AWS chain.</summary>
 /// <remarks>The chain: environment, shared profile files, web identity, AssumeRole, SSO, container and instance roles.</remarks>
-public sealed record S3StoreOptions
+public sealed record S3StoreOptions : IStoreSettings
 {
     public required string Bucket { get; init; }
 
@@ -102,4 +105,38 @@ public sealed record S3StoreOptions
             yield return ("stallTimeout", "at least one second");
         }
     }
+
+    public bool LocksObjects => ObjectLock is not null;
+
+    public bool IsReadOnly => AsOf is not null;
+
+    public string Locate(string prefix) => $"{Endpoint} {Bucket}/{prefix}";
+
+    public string Describe(string prefix) => $"s3://{Bucket}/{prefix} {Endpoint}";
+
+    public IObjectStore Open(ProgramEnvironment environment)
+    {
+        var (ca, retry) = (
+            Ca ?? environment.Variable("AWS_CA_BUNDLE"),
+            Retry with
+            {
+                OnRetry = environment.OnStoreRetry,
+            }
+        );
+        return new S3ObjectStore(this with { Ca = ca, Retry = retry }, environment.Clock, environment.Random);
+    }
+
+    public IStoreSettings WithRetry(Func<RetryOptions, RetryOptions> change) => this with { Retry = change(Retry) };
+
+    public IStoreSettings At(DateTimeOffset time) => this with { AsOf = time };
+
+    public IStoreSettings FromKit(Func<string, string?> variable, Func<string?> writeCa) =>
+        this with
+        {
+            Profile = (variable("AWS_ACCESS_KEY_ID") ?? variable("AWS_PROFILE")) is null ? Profile : null,
+            Ca = Ca is null ? null : writeCa(),
+        };
+
+    public (IStoreSettings, string) MovedFrom(IStoreSettings old, string oldPrefix, string prefix) =>
+        (Endpoint is null && old is S3StoreOptions server ? server with { Bucket = Bucket } : this, prefix);
 }

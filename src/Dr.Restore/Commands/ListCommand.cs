@@ -65,7 +65,7 @@ internal sealed class ListCommand : DrCommand
             .Select(point => point.Id)
             .ToHashSet();
         var hidden =
-            intact.Count == 0 || configuration.Store.S3?.ObjectLock is not null
+            intact.Count == 0 || configuration.Store.Settings.LocksObjects
                 ? await HiddenPointsCheck.RunAsync(
                     configuration,
                     cluster.Name,

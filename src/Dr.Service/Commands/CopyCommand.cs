@@ -127,7 +127,7 @@ internal sealed class CopyCommand : DrCommand
                     environment,
                     _ => true,
                     cancellationToken,
-                    newestOnly: from.Store.S3?.ObjectLock is null
+                    newestOnly: !from.Store.Settings.LocksObjects
                 );
                 report = report.Add(
                     new CopyReport

@@ -104,12 +104,7 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, ProgramEnvi
     public void Dispose() => (_reader as IDisposable)?.Dispose();
 
     private static StoreOptions Impatient(StoreOptions store) =>
-        store.S3 is { } s3 && s3.Retry.MaxTime > s_timeout
-            ? store with
-            {
-                S3 = s3 with { Retry = s3.Retry with { MaxTime = s_timeout } },
-            }
-            : store;
+        store.WithRetry(retry => retry.MaxTime > s_timeout ? retry with { MaxTime = s_timeout } : retry);
 
     private sealed record ListedChanges(
         DateTimeOffset At,

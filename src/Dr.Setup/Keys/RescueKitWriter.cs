@@ -28,7 +28,7 @@ public sealed class RescueKitWriter(DrConfiguration configuration, ProgramEnviro
             var authorities = configuration
                 .Copies.Select(copy => copy.Store)
                 .Prepend(configuration.Store)
-                .Select(store => store.S3?.Ca)
+                .Select(store => store.Settings.Ca)
                 .OfType<string>()
                 .Distinct()
                 .ToList();
@@ -118,11 +118,7 @@ public sealed class RescueKitWriter(DrConfiguration configuration, ProgramEnviro
             This file opens every backup, including the cluster's keys. Keep it offline, away from the site.
             Write it again with `dr-service kit` after you change dr.yaml or a key.
 
-            The backups were in {(
-                configuration.Store.S3 is { } s3
-                    ? $"s3://{s3.Bucket}/{configuration.Store.Prefix} {s3.Endpoint}"
-                    : configuration.Store.File!.Root
-            )}.
+            The backups were in {configuration.Store.Settings.Describe(configuration.Store.Prefix)}.
             If they have moved, add --store-directory DIR or --store-s3 s3://BUCKET/PREFIX to each command.
             For a bucket, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY: this file has no credentials.
 

@@ -33,7 +33,10 @@ public sealed partial class DrConfigurationTests : IDisposable
         Assert.Equal("/etc/dr/mysql/password", $"{cluster.Source<MySqlOptions>()!.Connection.Password}");
         Assert.Single(cluster.Recipients);
         Assert.Equal(_folder.File("escrow-recipients.txt"), cluster.RecipientsFile);
-        Assert.Equal(new S3ObjectLock(S3LockMode.Governance, 14), configuration.Store.S3!.ObjectLock);
+        Assert.Equal(
+            new S3ObjectLock(S3LockMode.Governance, 14),
+            ((S3StoreOptions)configuration.Store.Settings).ObjectLock
+        );
         Assert.Equal("dr", configuration.Store.Prefix);
         Assert.Equal(_folder.File("keys/signing.key"), $"{configuration.Signing.Key}");
         Assert.Equal([_folder.File("keys/signing.pub.pem")], configuration.Signing.Trusted);

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.Application.Configuration;
+using Dr.Infrastructure.S3;
 using Dr.Infrastructure.Yaml;
 using Dr.Testing.Servers;
 
@@ -53,7 +54,10 @@ public sealed class ChartTests
         );
         var text = (string)objects["ConfigMap"]["data"]!["dr.yaml"]!;
         var configuration = DrConfiguration.Parse(text, "/etc/dr/dr.yaml", _ => null);
-        Assert.Equal(("points", true), (configuration.Store.S3!.Bucket, configuration.Service.Login.Required));
+        Assert.Equal(
+            ("points", true),
+            (((S3StoreOptions)configuration.Store.Settings).Bucket, configuration.Service.Login.Required)
+        );
     }
 
     [Fact]

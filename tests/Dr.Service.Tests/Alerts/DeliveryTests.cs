@@ -40,7 +40,14 @@ public sealed class DeliveryTests : IDisposable
         _fixture.End(JobKind.Backup);
         await _fixture.PassAsync(AlertFixture.Day);
 
+        Assert.Contains("+alerts.channel-failing", _fixture.Chat.Received);
         Assert.DoesNotContain("-alerts.channel-failing", _fixture.Chat.Received);
+
+        _fixture.Pager.IsRevoked = false;
+        _fixture.End(JobKind.Backup, ErrorCode.Failed);
+        await _fixture.PassAsync(2 * AlertFixture.Hour);
+
+        Assert.Contains("-alerts.channel-failing", _fixture.Chat.Received);
     }
 
     [Fact]

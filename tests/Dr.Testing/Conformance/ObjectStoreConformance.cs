@@ -170,13 +170,15 @@ public abstract class ObjectStoreConformance : ObjectReaderConformance
     {
         var store = await StoreAsync();
         var contents = Enumerable.Range(0, writers).Select(writer => StoreExtensions.SomeBytes(size, writer)).ToList();
-        // why: a store without the capability checks before it writes, which protects only sequential writers
-        var together = store.Capabilities.HasFlag(needed);
 
-        var won = together ? await PutTogetherAsync(store, contents) : await PutOneAfterAnotherAsync(store, contents);
+        var won = await PutTogetherAsync(store, contents);
 
-        var winner = Assert.Single(Enumerable.Range(0, writers), writer => won[writer]);
-        StoreExtensions.AssertSame(contents[winner], await ReadAsync(store, "contested"));
+        // why: a store without the capability checks before it writes, so several may win. One of them must be stored whole.
+        var winners = contents.Where((_, writer) => won[writer]).ToList();
+        Assert.InRange(winners.Count, 1, store.Capabilities.HasFlag(needed) ? 1 : writers);
+        Assert.False(await TryPutAsync(store, new MemoryStream(StoreExtensions.SomeBytes(size, writers))));
+        var stored = await ReadAsync(store, "contested");
+        Assert.Contains(winners, content => content.SequenceEqual(stored));
     }
 
     private async Task<bool[]> PutTogetherAsync(IObjectStore store, List<byte[]> contents)
@@ -187,17 +189,6 @@ public abstract class ObjectStoreConformance : ObjectReaderConformance
                 Task.Run(() => TryPutAsync(store, new MeetingStream(content, meeting)), Cancellation)
             )
         );
-    }
-
-    private async Task<bool[]> PutOneAfterAnotherAsync(IObjectStore store, List<byte[]> contents)
-    {
-        var won = new List<bool>();
-        foreach (var content in contents)
-        {
-            won.Add(await TryPutAsync(store, new MemoryStream(content)));
-        }
-
-        return [.. won];
     }
 
     private async Task<bool> TryPutAsync(IObjectStore store, Stream content)

@@ -2,10 +2,10 @@ using Dr.Infrastructure.Retrying;
 using Dr.Infrastructure.S3;
 using Dr.Infrastructure.Yaml;
 
-namespace Dr.Application.Configuration;
+namespace Dr.Infrastructure.S3;
 
 /// <summary>The section <c>store.s3</c>.</summary>
-internal static class S3Binding
+public static class S3Binding
 {
     private static readonly S3StoreOptions s_standard = new() { Bucket = "standard" };
 

@@ -2,10 +2,8 @@ using Dr.Stores;
 
 namespace Dr.Infrastructure.S3;
 
-/// <summary>Points whose objects a versioned bucket still has, behind delete markers or newer versions.</summary>
-/// <param name="Ids">Newest first.</param>
-/// <param name="IntactAt">The last time at which the newest of them was unchanged.</param>
-public sealed record HiddenPoints(IReadOnlyList<RecoveryPointId> Ids, DateTimeOffset IntactAt)
+/// <summary>Finds the <see cref="HiddenPoints"/> of a versioned bucket.</summary>
+internal static class S3HiddenPoints
 {
     /// <param name="isLocking">With Object Lock, Dr deletes versions, so every delete marker is from something else.</param>
     /// <returns>Null if there are none.</returns>
