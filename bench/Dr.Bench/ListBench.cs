@@ -87,7 +87,11 @@ internal static class ListBench
         CancellationToken cancellationToken
     )
     {
-        using var model = await PointModel.ReadAsync(configuration, ((FileSystemStoreOptions)configuration.Store.Settings).Root, cancellationToken);
+        using var model = await PointModel.ReadAsync(
+            configuration,
+            ((FileSystemStoreOptions)configuration.Store.Settings).Root,
+            cancellationToken
+        );
         BenchEnvironment.Empty(((FileSystemStoreOptions)configuration.Store.Settings).Root);
         var layout = new StoreLayout(configuration.Store.Prefix, configuration.Clusters[0].Name);
         for (var age = 1; age <= count; age++)

@@ -58,7 +58,10 @@ internal sealed class PointModel : IDisposable
         var artifacts = new Dictionary<string, byte[]>();
         foreach (var entry in manifest.Artifacts)
         {
-            var path = Path.Join(((FileSystemStoreOptions)configuration.Store.Settings).Root, $"{points.Layout.InPoint(point.Id, entry.Key)}");
+            var path = Path.Join(
+                ((FileSystemStoreOptions)configuration.Store.Settings).Root,
+                $"{points.Layout.InPoint(point.Id, entry.Key)}"
+            );
             artifacts[entry.Key] = await File.ReadAllBytesAsync(path, cancellationToken);
         }
 

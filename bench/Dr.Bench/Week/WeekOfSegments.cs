@@ -28,7 +28,11 @@ internal sealed class WeekOfSegments(
     public async Task WriteAsync(CancellationToken cancellationToken)
     {
         using var points = new ConfiguredPoints(recorded, recorded.Clusters[0], environment);
-        using var model = await PointModel.ReadAsync(recorded, ((FileSystemStoreOptions)week.Store.Settings).Root, cancellationToken);
+        using var model = await PointModel.ReadAsync(
+            recorded,
+            ((FileSystemStoreOptions)week.Store.Settings).Root,
+            cancellationToken
+        );
         var ids = new List<RecoveryPointId>();
         foreach (var time in Enumerable.Range(0, Days).Select(day => _start.AddDays(day)))
         {

@@ -12,6 +12,7 @@ using Dr.Infrastructure.Wording;
 using Dr.Leases;
 using Dr.Manifests;
 using Dr.Modules.Checks;
+using Dr.Modules.Sources;
 using Dr.Pipelines.Age;
 using Dr.Runs;
 using Dr.Stores;
@@ -74,7 +75,12 @@ public sealed class InstallationCheck(
 
         await _list.CheckAsync("sources", name, () => CheckSources(cluster));
         _list.Find(OwnCertificates.EndingSoon(cluster, environment.Clock.GetUtcNow()));
-        var context = configuration.ContextOf(cluster, await FindNewestAsync(), environment, progress) with
+        var context = configuration.ContextOf(
+            cluster,
+            await FindNewestAsync(store, layout, cancellationToken),
+            environment,
+            progress
+        ) with
         {
             Storage = ConfiguredStorage.Of(store, layout, configuration, environment),
         };
@@ -92,29 +98,7 @@ public sealed class InstallationCheck(
         // Otherwise another machine proves the points.
         if (configuration.Identities.Count > 0 && cluster.Schedule is { ProofAfterBackup: true } or { Proof: not null })
         {
-            var failure = isUsable
-                ? await StoredTools.UpdateAsync(configuration, cluster, environment, cancellationToken)
-                : null;
-            _list.Find(
-                failure is null or KeyException
-                    ? []
-                    :
-                    [
-                        new Finding(
-                            Severity.Warning,
-                            Codes.Tools.NotStored,
-                            name,
-                            $"the programs in the store cannot be used: {failure.Message}",
-                            "run `dr-service tools fetch`"
-                        ),
-                    ]
-            );
-            _list.Find(
-                RequiredPrograms.Evaluate(
-                    await new RequiredPrograms(configuration, cluster, environment).FindAsync(cancellationToken),
-                    _list.Versions
-                )
-            );
+            await CheckProgramsAsync(cluster, isUsable, cancellationToken);
         }
 
         async Task<string> CheckFeedAsync(FollowedSource source)
@@ -122,20 +106,6 @@ public sealed class InstallationCheck(
             var obstacle = await source.Feed.CheckAsync(cancellationToken);
             _list.Find(obstacle is null ? [] : [obstacle]);
             return obstacle is null ? "its changes can be followed" : "its changes cannot be followed";
-        }
-
-        async Task<IReadOnlyList<RecoveryPoint>> FindNewestAsync()
-        {
-            try
-            {
-                var catalog = new Catalog(store, layout, _keys.ReadTrusted());
-                return await catalog.ReadRecentAsync(environment.Clock.GetUtcNow(), cancellationToken);
-            }
-            catch (DrException exception) when (exception.Code != ErrorCode.Cancelled)
-            {
-                // Problems with the store or the keys are reported by their own checks.
-                return [];
-            }
         }
     }
 
@@ -267,5 +237,46 @@ public sealed class InstallationCheck(
         return await leases.FindHeldAsync(cancellationToken) is { } held
             ? $"held by process {held.Holder.ProcessId} on {held.Holder.Host} for {held.Purpose}"
             : "free";
+    }
+
+    private async Task CheckProgramsAsync(
+        ClusterOptions cluster,
+        bool isStoreUsable,
+        CancellationToken cancellationToken
+    )
+    {
+        if (
+            isStoreUsable
+            && await StoredTools.UpdateAsync(configuration, cluster, environment, cancellationToken)
+                is { } failure
+                    and not KeyException
+        )
+        {
+            var message = $"the programs in the store cannot be used: {failure.Message}";
+            _list.Find([
+                new Finding(Severity.Warning, Codes.Tools.NotStored, $"{cluster.Name}", message, ProgramSearch.Fetch),
+            ]);
+        }
+
+        var programs = await new RequiredPrograms(configuration, cluster, environment).FindAsync(cancellationToken);
+        _list.Find(RequiredPrograms.Evaluate(programs, _list.Versions));
+    }
+
+    private async Task<IReadOnlyList<RecoveryPoint>> FindNewestAsync(
+        IObjectStore store,
+        StoreLayout layout,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            var catalog = new Catalog(store, layout, _keys.ReadTrusted());
+            return await catalog.ReadRecentAsync(environment.Clock.GetUtcNow(), cancellationToken);
+        }
+        catch (DrException exception) when (exception.Code != ErrorCode.Cancelled)
+        {
+            // Problems with the store or the keys are reported by their own checks.
+            return [];
+        }
     }
 }

@@ -46,45 +46,19 @@ public sealed class MomentChoice(
                 CarrierOf(part) != part && chains.Contains(CarrierOf(part)) && FindMissingProgram is not null
             )
             .ToDictionary(part => part, part => FindMissingProgram!(part));
-        needed = [.. needed.Union(carried.Where(part => part.Value is null).Select(part => CarrierOf(part.Key)))];
+        var readable = carried.Keys.Where(part => carried[part] is null).ToList();
+        needed = [.. needed.Union(readable.Select(CarrierOf))];
+        var bases = new BasePoints(listing, moment);
         var chosen =
-            (
-                chains.Count > 0 || moment == new RestoreMoment()
-                    ? new BasePoints(listing, moment).Choose(text, needed, PositionOf)
-                    : null
-            ) ?? throw await new BasePoints(listing, moment).NotCoveredAsync(points.Segments, null, cancellationToken);
-        var (point, exact) = (chosen.Point, moment.Offset is null ? null : moment.Source ?? RestoreParts.Etcd);
-        var wanted = exact is null ? needed : [.. needed.Prepend(exact).Distinct()];
-        var replays = new Dictionary<string, ChangeReplay>(StringComparer.Ordinal);
+            (chains.Count > 0 || moment == new RestoreMoment() ? bases.Choose(text, needed, PositionOf) : null)
+            ?? throw await bases.NotCoveredAsync(points.Segments, null, cancellationToken);
+        var (point, wanted) = (
+            chosen.Point,
+            ExactSource(moment) is { } exact ? [.. needed.Prepend(exact).Distinct()] : needed
+        );
+        (var replays, moment) = await PlanAllAsync(wanted, chains, point, moment, listing, cancellationToken);
         foreach (
-            var part in wanted.Where(part => part == exact || (point.Sources.Contains(part) && chains.Contains(part)))
-        )
-        {
-            if (
-                await PlanAsync(
-                    part,
-                    [.. chains[part]],
-                    point,
-                    part == exact ? new(Offset: moment.Offset) : moment,
-                    cancellationToken
-                ) is
-                { } replay
-            )
-            {
-                // The other sources reach the time at which that offset was received.
-                moment = part == exact ? new RestoreMoment(moment.Time ?? replay.Reached) : moment;
-                replays[part] = part == exact ? replay with { Reached = moment.Time!.Value } : replay;
-            }
-            else if (moment != new RestoreMoment())
-            {
-                throw await new BasePoints(listing, moment).NotCoveredAsync(points.Segments, part, cancellationToken);
-            }
-        }
-
-        foreach (
-            var part in carried.Keys.Where(part =>
-                carried[part] is null && point.Sources.Contains(part) && replays.ContainsKey(CarrierOf(part))
-            )
+            var part in readable.Where(part => point.Sources.Contains(part) && replays.ContainsKey(CarrierOf(part)))
         )
         {
             replays[part] = replays[CarrierOf(part)];
@@ -103,30 +77,23 @@ public sealed class MomentChoice(
             Choice = chosen.Note,
             IsExactMoment = moment.Time is not null,
             Lacking = [.. new BasePoints(listing, moment).ReplayedLosses(point, replays)],
-            Moments = point
-                .Sources.Intersect(wanted)
-                .ToDictionary(
-                    source => source,
-                    source =>
-                        MomentOf(source) is var reached
-                        && reached.Shortfall is not null
-                        && carried.GetValueOrDefault(source) is { } missing
-                            ? reached with
-                            {
-                                Shortfall = $"its changes cannot be read, because {missing.Message}; {missing.Hint}",
-                            }
-                            : reached
-                ),
+            Moments = point.Sources.Intersect(wanted).ToDictionary(source => source, MomentOf),
         };
 
         SourceMoment MomentOf(string source)
         {
-            var replayed = replays.TryGetValue(source, out var replay)
+            DateTimeOffset? replayed = replays.TryGetValue(source, out var replay)
                 ? ChangesOf(source).CompleteUntil(replay)
-                : (DateTimeOffset?)null;
-            return moment.Time is { } time
+                : null;
+            var reached = moment.Time is { } time
                 ? SourceMoment.ForTime(source, point, replayed, time)
                 : ForNow(source, point, replayed, ends, listing);
+            return reached.Shortfall is not null && carried.GetValueOrDefault(source) is { } missing
+                ? reached with
+                {
+                    Shortfall = $"its changes cannot be read, because {missing.Message}; {missing.Hint}",
+                }
+                : reached;
         }
     }
 
@@ -265,4 +232,46 @@ public sealed class MomentChoice(
                 DefersVerification = DefersVerification,
             }.PlanAsync(chains, point, start, moment, cancellationToken)
             : null;
+
+    /// <returns>The replays by source, and the moment as a time if it was an offset.</returns>
+    private async Task<(Dictionary<string, ChangeReplay>, RestoreMoment)> PlanAllAsync(
+        IReadOnlyList<string> wanted,
+        ILookup<string, SegmentChain> chains,
+        RecoveryPoint point,
+        RestoreMoment moment,
+        CatalogListing listing,
+        CancellationToken cancellationToken
+    )
+    {
+        var (replays, exact) = (new Dictionary<string, ChangeReplay>(StringComparer.Ordinal), ExactSource(moment));
+        foreach (
+            var part in wanted.Where(part => part == exact || (point.Sources.Contains(part) && chains.Contains(part)))
+        )
+        {
+            if (
+                await PlanAsync(
+                    part,
+                    [.. chains[part]],
+                    point,
+                    part == exact ? new(Offset: moment.Offset) : moment,
+                    cancellationToken
+                ) is
+                { } replay
+            )
+            {
+                // The other sources reach the time at which that offset was received.
+                moment = part == exact ? new RestoreMoment(moment.Time ?? replay.Reached) : moment;
+                replays[part] = part == exact ? replay with { Reached = moment.Time!.Value } : replay;
+            }
+            else if (moment != new RestoreMoment())
+            {
+                throw await new BasePoints(listing, moment).NotCoveredAsync(points.Segments, part, cancellationToken);
+            }
+        }
+
+        return (replays, moment);
+    }
+
+    private static string? ExactSource(RestoreMoment moment) =>
+        moment.Offset is null ? null : moment.Source ?? RestoreParts.Etcd;
 }

@@ -89,7 +89,7 @@ internal sealed class ChangesProof(
         CancellationToken cancellationToken
     )
     {
-        const string Hint = "moments after the new point are not affected; do not rely on those between the two points";
+        var retake = $"take a new point with `dr-service backup {later.Cluster}`";
         using var late = new CancellationTokenSource(options.Deadline, environment.Clock);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, late.Token);
         try
@@ -114,61 +114,23 @@ internal sealed class ChangesProof(
                 );
             if (differences is [_, ..] && await WasRolledBackAsync(module, later, stop.Token))
             {
-                return
-                [
-                    NotProven(
-                        Severity.Warning,
-                        module,
-                        $"the source was restored before {later.Id} was taken, while Dr was not following it",
-                        $"take a new point with `dr-service backup {later.Cluster}`"
-                    ),
-                ];
+                var cause = $"the source was restored before {later.Id} was taken, while Dr was not following it";
+                return [NotProven(Severity.Warning, module, cause, retake)];
             }
 
+            var lacking = source is null
+                ? "the segments do not reach from one point to the other"
+                : "nothing to compare with is available here";
             return differences is null
-                ?
-                [
-                    NotProven(
-                        Severity.Notice,
-                        module,
-                        source is null
-                            ? "the segments do not reach from one point to the other"
-                            : "nothing to compare with is available here",
-                        ""
-                    ),
-                ]
-                :
-                [
-                    .. differences.Select(text => new Finding(
-                        Severity.Critical,
-                        Codes.Continuous.Differs,
-                        module.Name,
-                        $"after the changes since {earlier.Id}, {text}",
-                        Hint
-                    )
-                    {
-                        IsDamage = true,
-                        Unsealed = new Finding(
-                            Severity.Critical,
-                            Codes.Continuous.Differs,
-                            module.Name,
-                            $"{earlier.Id} with the stored changes of {module.Name} differs from {later.Id}",
-                            Hint
-                        ),
-                    }),
-                ];
+                ? [NotProven(Severity.Notice, module, lacking, "")]
+                : [.. differences.Select(text => Differs(module.Name, earlier.Id, later.Id, text))];
         }
         catch (DrException exception) when (exception.Code == ErrorCode.Damaged)
         {
+            var hint = $"{exception.Hint}; find what changes the store, then {retake}";
             return
             [
-                new Finding(
-                    Severity.Critical,
-                    Codes.Continuous.Damaged,
-                    module.Name,
-                    exception.Message,
-                    $"{exception.Hint}; find what changes the store, then take a new point with `dr-service backup {later.Cluster}`"
-                )
+                new Finding(Severity.Critical, Codes.Continuous.Damaged, module.Name, exception.Message, hint)
                 {
                     IsDamage = true,
                 },
@@ -178,15 +140,8 @@ internal sealed class ChangesProof(
             when (exception is DrException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
             // The point's own proof stands, whatever happens to this one.
-            return
-            [
-                NotProven(
-                    Severity.Warning,
-                    module,
-                    exception.Message,
-                    "fix the cause, then run `dr-service prove` again"
-                ),
-            ];
+            const string Hint = "fix the cause, then run `dr-service prove` again";
+            return [NotProven(Severity.Warning, module, exception.Message, Hint)];
         }
     }
 
@@ -242,6 +197,23 @@ internal sealed class ChangesProof(
             $"the changes since the previous point were not proven: {why}",
             hint
         );
+
+    private static Finding Differs(string source, RecoveryPointId earlier, RecoveryPointId later, string text)
+    {
+        var unsealed = new Finding(
+            Severity.Critical,
+            Codes.Continuous.Differs,
+            source,
+            $"{earlier} with the stored changes of {source} differs from {later}",
+            "moments after the new point are not affected; do not rely on those between the two points"
+        );
+        return unsealed with
+        {
+            Message = $"after the changes since {earlier}, {text}",
+            IsDamage = true,
+            Unsealed = unsealed,
+        };
+    }
 }
 
 /// <summary>The result of proving the changes that lead to a point. It does not affect the point's state.</summary>

@@ -54,11 +54,6 @@ public static class TrialVerdict
             .. verdicts.Values.Select(verdict => verdict.Objection).OfType<Finding>(),
         ];
 
-        // Database findings do not count: such problems were captured with the data, and the digests show that it was restored exactly.
-        var doubts = report
-            .OutcomeFindings.Where(finding => finding.Code.Split('.')[0] is RestoreParts.Etcd or RestoreParts.Kubeadm)
-            .Concat(findings)
-            .Where(finding => finding.Severity == Severity.Critical);
         var rows = Rows(
             catalog,
             manifest,
@@ -68,12 +63,7 @@ public static class TrialVerdict
                 .. asked is null
                     ? Array.Empty<ProofRow>()
                     : [new(asked.Part, askedState, parts.Contains(asked.Part), asked.Text)],
-                .. doubts.Select(doubt => new ProofRow(
-                    doubt.Code.Split('.')[0],
-                    SourceProofState.Failed,
-                    true,
-                    doubt.Message
-                )),
+                .. Doubts(report, findings),
             ]
         );
         return new TrialReport
@@ -204,4 +194,12 @@ public static class TrialVerdict
     // Taken from the manifest, because a sandbox only reads the objects and its report has none.
     private static bool HasNoObjects(string part, Manifest manifest) =>
         part == RestoreParts.Objects && (long?)manifest.Sources[part]?["objects"] == 0;
+
+    // Database findings do not count: such problems were captured with the data, and the digests show that it was restored exactly.
+    private static IEnumerable<ProofRow> Doubts(RestoreReport report, IReadOnlyList<Finding> findings) =>
+        report
+            .OutcomeFindings.Where(finding => finding.Code.Split('.')[0] is RestoreParts.Etcd or RestoreParts.Kubeadm)
+            .Concat(findings)
+            .Where(finding => finding.Severity == Severity.Critical)
+            .Select(doubt => new ProofRow(doubt.Code.Split('.')[0], SourceProofState.Failed, true, doubt.Message));
 }

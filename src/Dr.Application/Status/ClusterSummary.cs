@@ -57,15 +57,7 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
                 StoreReading.ReadAsync(configuration, cluster, points, invocation.ProgramEnvironment, cancellationToken)
             );
             var usable = seen.Listing.UsableSince();
-            var copies = await ListedCopies.ReadAsync(
-                invocation,
-                configuration,
-                cluster,
-                points.Segments,
-                usable,
-                CoveredWindow.Of(runs, usable),
-                cancellationToken
-            );
+            var copies = await CopiesAsync(points.Segments, usable, CoveredWindow.Of(runs, usable));
             seen = seen.With(seen.Newest?.Point.Manifest.Findings.Where(PointGaps.IsInconsistency) ?? [])
                 .WithRefillFrom(copies.Where(copy => copy.Newest is not null).MaxBy(copy => copy.Newest)?.Name);
             var verdict = ClusterVerdict.Of(seen, cluster.Continuous, [.. copies.SelectMany(Behind)], seen.At);
@@ -85,30 +77,22 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
         }
         catch (DrException exception) when (exception is StoreException or IntegrityException)
         {
-            var copies = await ListedCopies.ReadAsync(
-                invocation,
-                configuration,
-                cluster,
-                null,
-                [],
-                [],
-                cancellationToken
+            var copies = await CopiesAsync(null, [], []);
+            Finding unknown = new(
+                Severity.Critical,
+                Codes.Protection.Unknown,
+                $"{cluster.Name}",
+                exception.Message,
+                exception.Hint
             );
-            return summary with
-            {
-                Copies = [.. copies.Select(WithoutLag)],
-                Findings =
-                [
-                    new(
-                        Severity.Critical,
-                        Codes.Protection.Unknown,
-                        $"{cluster.Name}",
-                        exception.Message,
-                        exception.Hint
-                    ),
-                ],
-            };
+            return summary with { Copies = [.. copies.Select(WithoutLag)], Findings = [unknown] };
         }
+
+        Task<IReadOnlyList<ListedCopy>> CopiesAsync(
+            SegmentReader? segments,
+            IReadOnlyList<(RecoveryPointId Id, DateTimeOffset Time)> usable,
+            IReadOnlyList<CoveredWindow> covered
+        ) => ListedCopies.ReadAsync(invocation, configuration, cluster, segments, usable, covered, cancellationToken);
     }
 
     private static ListedCopy WithoutLag(ListedCopy copy) =>

@@ -74,12 +74,6 @@ public sealed class StatusCommand : DrCommand
 
     private static void Show(IAnsiConsole console, ClusterSummary summary, DateTimeOffset now)
     {
-        static string Time(double seconds) =>
-            HumanText
-                .Duration(TimeSpan.FromSeconds(seconds))
-                .Replace(" 00 min", "", StringComparison.Ordinal)
-                .Replace(" 00 s", "", StringComparison.Ordinal);
-
         var state = summary.State switch
         {
             ProtectionState.Protected => "protected",
@@ -141,4 +135,10 @@ public sealed class StatusCommand : DrCommand
     }
 
     private sealed record StatusReport(DateTimeOffset At, IReadOnlyList<ClusterSummary> Clusters);
+
+    private static string Time(double seconds) =>
+        HumanText
+            .Duration(TimeSpan.FromSeconds(seconds))
+            .Replace(" 00 min", "", StringComparison.Ordinal)
+            .Replace(" 00 s", "", StringComparison.Ordinal);
 }

@@ -47,27 +47,8 @@ internal sealed class ItemHistory(ISourceModule module, string query, string scr
 
         using var end = module.Browse(interval.End, scratch)!;
         var later = await ListAsync(end, interval.End, cancellationToken);
-        var differing = (
-            from item in later.Values.Concat(earlier.Values).DistinctBy(item => item.Stored.Key)
-            let exists = later.ContainsKey(item.Stored.Key)
-            let existed = present.ContainsKey(earlier.GetValueOrDefault(item.Stored.Key, item).Name)
-            where
-                (
-                    exists != existed
-                    || (
-                        exists
-                        && earlier.GetValueOrDefault(item.Stored.Key)?.Stored.Fingerprint != item.Stored.Fingerprint
-                    )
-                )
-                && !start.IsInGap(item.Stored)
-                && !end.IsInGap(item.Stored)
-            select (
-                Item: item,
-                Type: !exists ? ChangeType.Deleted
-                : existed ? ChangeType.Changed
-                : ChangeType.Created
-            )
-        ).ToList();
+        var differing = Differences(earlier, later, present)
+            .FindAll(pair => !start.IsInGap(pair.Item.Stored) && !end.IsInGap(pair.Item.Stored));
         var keys = differing
             .Where(pair => withPatches && pair.Type == ChangeType.Changed)
             .Select(pair => pair.Item.Stored.Key)
@@ -93,6 +74,26 @@ internal sealed class ItemHistory(ISourceModule module, string query, string scr
         );
         return new(changes, later.Values.ToDictionary(item => item.Name, item => item.IsNamed));
     }
+
+    /// <param name="present">The names that exist after the logged changes.</param>
+    private static List<(Item Item, ChangeType Type)> Differences(
+        Dictionary<string, Item> earlier,
+        Dictionary<string, Item> later,
+        Dictionary<string, bool> present
+    ) =>
+        [
+            .. from item in later.Values.Concat(earlier.Values).DistinctBy(item => item.Stored.Key)
+            let old = earlier.GetValueOrDefault(item.Stored.Key)
+            let exists = later.ContainsKey(item.Stored.Key)
+            let existed = present.ContainsKey((old ?? item).Name)
+            where exists != existed || (exists && old?.Stored.Fingerprint != item.Stored.Fingerprint)
+            select (
+                item,
+                !exists ? ChangeType.Deleted
+                : existed ? ChangeType.Changed
+                : ChangeType.Created
+            ),
+        ];
 
     private async Task<Dictionary<string, Item>> ListAsync(
         IPartBrowser browser,

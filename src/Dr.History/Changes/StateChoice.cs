@@ -91,34 +91,8 @@ public sealed class StateChoice(
         CancellationToken cancellationToken
     )
     {
-        var since = Since;
-        var (search, deletions) = (new DeletionSearch(history, since), new List<HistoryChange>());
-        foreach (var item in items)
-        {
-            var isCurrent = _isCurrent.ContainsKey(history.SourceOf(item.Part));
-            var found = known.TryGetValue(item, out var searched)
-                ? searched
-                : await search.FindAsync(item, beforeDeletion, isCurrent, cancellationToken);
-            if (found is not null)
-            {
-                deletions.Add(found);
-            }
-            else if (beforeDeletion && isCurrent && item.Part == RestoreParts.Objects)
-            {
-                throw NothingDeleted(item, since);
-            }
-        }
-
-        deletions.AddRange(TableDeletions.Choose(search.OfTables) is { } ofTables ? [ofTables] : []);
-        if (
-            beforeDeletion
-            && deletions.Count == 0
-            && items.FirstOrDefault(item => _isCurrent.ContainsKey(history.SourceOf(item.Part))) is { } untouched
-        )
-        {
-            throw NothingDeleted(untouched, since);
-        }
-
+        var search = new DeletionSearch(history, Since);
+        var deletions = await FindAllAsync(history, search, items, known, beforeDeletion, cancellationToken);
         if (deletions.MinBy(change => change.Time) is not { } deletion)
         {
             var newest = await NewestAsync(PointSelector.Latest, needed, cancellationToken);
@@ -230,5 +204,40 @@ public sealed class StateChoice(
         }
 
         return await moments.ChooseAsync(point, new RestoreMoment(), needed, cancellationToken);
+    }
+
+    private async Task<List<HistoryChange>> FindAllAsync(
+        StoredHistory history,
+        DeletionSearch search,
+        IReadOnlyList<ItemPath> items,
+        IReadOnlyDictionary<ItemPath, HistoryChange?> known,
+        bool beforeDeletion,
+        CancellationToken cancellationToken
+    )
+    {
+        var deletions = new List<HistoryChange>();
+        foreach (var item in items)
+        {
+            var isCurrent = IsCurrent(history.SourceOf(item.Part));
+            var found = known.TryGetValue(item, out var searched)
+                ? searched
+                : await search.FindAsync(item, beforeDeletion, isCurrent, cancellationToken);
+            if (found is not null)
+            {
+                deletions.Add(found);
+            }
+            else if (beforeDeletion && isCurrent && item.Part == RestoreParts.Objects)
+            {
+                throw NothingDeleted(item, Since);
+            }
+        }
+
+        deletions.AddRange(TableDeletions.Choose(search.OfTables) is { } ofTables ? [ofTables] : []);
+        return
+            beforeDeletion
+            && deletions.Count == 0
+            && items.FirstOrDefault(item => IsCurrent(history.SourceOf(item.Part))) is { } untouched
+            ? throw NothingDeleted(untouched, Since)
+            : deletions;
     }
 }

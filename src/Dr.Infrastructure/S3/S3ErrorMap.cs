@@ -90,17 +90,7 @@ internal sealed class S3ErrorMap(S3StoreOptions options, TimeProvider clock)
                 StoreErrorKind.Failed,
                 "check that nothing aborts running uploads, such as another run's sweep or a lifecycle rule of the bucket"
             ),
-            "InvalidAccessKeyId" => (
-                StoreErrorKind.Denied,
-                // The SDK caches credentials until the process ends.
-                "check that the access key is the one that the store issued; if it was replaced, run `systemctl restart dr-service`"
-            ),
-            "SignatureDoesNotMatch" => (StoreErrorKind.Denied, "check that the secret key belongs to the access key"),
-            "ExpiredToken" or "InvalidToken" or "TokenRefreshRequired" => (
-                StoreErrorKind.Denied,
-                "renew the credentials"
-            ),
-            "RequestTimeTooSkewed" => (StoreErrorKind.Denied, "set the clock of this machine (`timedatectl`)"),
+            var code when LoginHint(code) is { } denied => (StoreErrorKind.Denied, denied),
             "InvalidObjectState" => (
                 StoreErrorKind.Failed,
                 "restore it from the archive class (`aws s3api restore-object`), and exclude Dr's prefix from the bucket's lifecycle rule"
@@ -205,4 +195,16 @@ internal sealed class S3ErrorMap(S3StoreOptions options, TimeProvider clock)
 
     private static T? Find<T>(Exception error)
         where T : Exception => error.Causes().OfType<T>().FirstOrDefault();
+
+    private static string? LoginHint(string? code) =>
+        code switch
+        {
+            // The SDK caches credentials until the process ends.
+            "InvalidAccessKeyId" =>
+                "check that the access key is the one that the store issued; if it was replaced, run `systemctl restart dr-service`",
+            "SignatureDoesNotMatch" => "check that the secret key belongs to the access key",
+            "ExpiredToken" or "InvalidToken" or "TokenRefreshRequired" => "renew the credentials",
+            "RequestTimeTooSkewed" => "set the clock of this machine (`timedatectl`)",
+            _ => null,
+        };
 }

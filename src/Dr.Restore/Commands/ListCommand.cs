@@ -32,9 +32,9 @@ internal sealed class ListCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var configuration = invocation.ReadConfiguration();
+        var (configuration, environment) = (invocation.ReadConfiguration(), invocation.ProgramEnvironment);
         var cluster = configuration.Cluster(invocation.Value(_cluster));
-        using var points = new ConfiguredPoints(configuration, cluster, invocation.ProgramEnvironment);
+        using var points = new ConfiguredPoints(configuration, cluster, environment);
         var cache = new ListCache(configuration.StoreState, points, invocation.Clock);
         var listing = await invocation.WaitForAsync(points.Reader.Description, cache.ListAsync(cancellationToken));
         var holds = await KnownHolds.ReadAsync(points.Catalog, cancellationToken);
@@ -44,7 +44,7 @@ internal sealed class ListCommand : DrCommand
                 .Points.Where(point => point.State != PointState.Suspect || point.MissingShared.Count > 0)
                 .Select(point => (point.Id, point.CompletedAt)),
         ];
-        var reach = new RestoreReach(configuration, cluster, invocation.ProgramEnvironment);
+        var reach = new RestoreReach(configuration, cluster, environment);
         var covered = CoveredWindow.Of(await RunsAsync(invocation, points, reach, listing, cancellationToken), usable);
         var view = ListView.Of(points.Layout.Cluster, points.Reader.Description, listing, holds) with
         {
@@ -59,34 +59,11 @@ internal sealed class ListCommand : DrCommand
                 cancellationToken
             ),
         };
-        // Without Object Lock, Dr's own prunes hide points too, so only a store without an intact point is examined.
-        var intact = listing
-            .Points.Where(point => point.State != PointState.Suspect)
-            .Select(point => point.Id)
-            .ToHashSet();
-        var hidden =
-            intact.Count == 0 || configuration.Store.Settings.LocksObjects
-                ? await HiddenPointsCheck.RunAsync(
-                    configuration,
-                    cluster.Name,
-                    invocation.ProgramEnvironment,
-                    id => !intact.Contains(id),
-                    cancellationToken
-                )
-                : null;
-        if (hidden is not null && (intact.Count == 0 || hidden.Code == Codes.Store.PointsHidden))
-        {
-            view = view with { Findings = [hidden, .. view.Findings] };
-        }
-
+        var hidden = await FindHiddenAsync(configuration, cluster, environment, listing, cancellationToken);
+        view = hidden is null ? view : view with { Findings = [hidden, .. view.Findings] };
         if (
             view.Points.Count == 0
-            && await StoredClusters.DescribeAsync(
-                configuration,
-                $"{cluster.Name}",
-                invocation.ProgramEnvironment,
-                cancellationToken
-            )
+            && await StoredClusters.DescribeAsync(configuration, $"{cluster.Name}", environment, cancellationToken)
                 is { } others
         )
         {
@@ -200,5 +177,31 @@ internal sealed class ListCommand : DrCommand
         {
             yield return "held";
         }
+    }
+
+    // Without Object Lock, Dr's own prunes hide points too, so only a store without an intact point is examined.
+    private static async Task<Finding?> FindHiddenAsync(
+        DrConfiguration configuration,
+        ClusterOptions cluster,
+        ProgramEnvironment environment,
+        SummaryListing listing,
+        CancellationToken cancellationToken
+    )
+    {
+        var intact = listing
+            .Points.Where(point => point.State != PointState.Suspect)
+            .Select(point => point.Id)
+            .ToHashSet();
+        var hidden =
+            intact.Count == 0 || configuration.Store.Settings.LocksObjects
+                ? await HiddenPointsCheck.RunAsync(
+                    configuration,
+                    cluster.Name,
+                    environment,
+                    id => !intact.Contains(id),
+                    cancellationToken
+                )
+                : null;
+        return intact.Count == 0 || hidden?.Code == Codes.Store.PointsHidden ? hidden : null;
     }
 }

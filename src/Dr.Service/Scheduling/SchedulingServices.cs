@@ -37,16 +37,7 @@ internal static class SchedulingServices
         }
         else if (database is null)
         {
-            services
-                .AddSingleton(provider => new ScheduleFile(
-                    file,
-                    store => Keep(store, configuration, database),
-                    provider.GetRequiredService<AlertDispatcher>(),
-                    provider.GetRequiredService<ILogger<ScheduleFile>>()
-                ))
-                .AddSingleton<IScheduleTables>(provider => provider.GetRequiredService<ScheduleFile>())
-                // Registered before the services that open the file.
-                .AddSingleton<IHostedService>(provider => provider.GetRequiredService<ScheduleFile>());
+            AddFile(services, configuration);
         }
         else
         {
@@ -111,4 +102,16 @@ internal static class SchedulingServices
 
         store.UsePostgres(NpgsqlFactory.Instance, database);
     }
+
+    private static void AddFile(IServiceCollection services, DrConfiguration configuration) =>
+        services
+            .AddSingleton(provider => new ScheduleFile(
+                FileOf(configuration),
+                store => Keep(store, configuration, null),
+                provider.GetRequiredService<AlertDispatcher>(),
+                provider.GetRequiredService<ILogger<ScheduleFile>>()
+            ))
+            .AddSingleton<IScheduleTables>(provider => provider.GetRequiredService<ScheduleFile>())
+            // Registered before the services that open the file.
+            .AddSingleton<IHostedService>(provider => provider.GetRequiredService<ScheduleFile>());
 }

@@ -118,19 +118,12 @@ internal sealed class ClusterDiscovery(ApiClient api, SshAccess ssh, IRandomSour
         };
         if (cluster.DataDirectory is not null)
         {
-            var pods = await api.ListPodsAsync(
-                ApiCalls.KubeSystem,
-                ("labelSelector", "component=etcd,tier=control-plane"),
-                cancellationToken
-            );
-            var advertised = pods.Select(pod => pod.Annotation("kubeadm.kubernetes.io/etcd.advertise-client-urls"))
-                .OfType<string>()
-                .ToList();
             return found with
             {
                 Etcd = "stacked",
-                EtcdEndpoints =
-                    advertised.Count > 0 ? [.. advertised.Select(urls => urls.Split(',')[0])] : ClientUrls(planes),
+                EtcdEndpoints = await FindStackedEndpointsAsync(cancellationToken) is [_, ..] advertised
+                    ? advertised
+                    : ClientUrls(planes),
                 EtcdCredentials = files.EtcdCredentials(EtcdUser, s_certificateLifetime, api.Clock, random),
             };
         }
@@ -238,4 +231,15 @@ internal sealed class ClusterDiscovery(ApiClient api, SshAccess ssh, IRandomSour
 
     private static List<string> ClientUrls(IReadOnlyList<ClusterNode> planes) =>
         [.. planes.Select(node => $"https://{new ControlPlaneEndpoint(node.Address ?? node.Name, EtcdPort)}")];
+
+    private async Task<List<string>> FindStackedEndpointsAsync(CancellationToken cancellationToken)
+    {
+        var selector = ("labelSelector", "component=etcd,tier=control-plane");
+        var pods = await api.ListPodsAsync(ApiCalls.KubeSystem, selector, cancellationToken);
+        return
+        [
+            .. pods.Select(pod => pod.Annotation("kubeadm.kubernetes.io/etcd.advertise-client-urls")?.Split(',')[0])
+                .OfType<string>(),
+        ];
+    }
 }

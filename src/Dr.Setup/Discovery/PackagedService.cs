@@ -73,54 +73,7 @@ internal sealed class PackagedService(string file, StoreChoice store, SshAccess 
             [SshFolder],
             cancellationToken
         );
-        var (key, gaps) = (
-            (await File.ReadAllTextAsync($"{SshFolder}/id_ed25519.pub", cancellationToken)).Trim(),
-            new List<string>()
-        );
-        var (blocks, knownHosts) = (new List<string>(), new HashSet<string>());
-        foreach (var addresses in machines)
-        {
-            if (await AuthorizeAsync(addresses, key, cancellationToken) is { } failure)
-            {
-                gaps.Add(
-                    $"The service's login on {addresses[0]}: {failure.Message}. Add {SshFolder}/id_ed25519.pub there."
-                );
-            }
-
-            foreach (var address in addresses)
-            {
-                var settings = (
-                    await RunAsync("read the SSH configuration", """ssh -G -- "$1" """, [address], cancellationToken)
-                )
-                    .Split('\n')
-                    .Select(line => line.Split(' ', 2))
-                    .Where(words => words.Length == 2)
-                    .ToLookup(words => words[0], words => words[1]);
-                blocks.Add(
-                    $"Host {address}\n{string.Concat(s_settings.SelectMany(name => settings[name].Select(value => $"  {name} {value}\n")))}"
-                );
-                knownHosts.UnionWith(
-                    settings["userknownhostsfile"]
-                        .SelectMany(files => files.Split(' '))
-                        .Select(path => SecretReference.PathFrom(path, file))
-                        .Where(File.Exists)
-                );
-                gaps.AddRange(
-                    settings["proxyjump"]
-                        .Concat(settings["proxycommand"])
-                        .Select(jump =>
-                            $"The service's login on the jump host {jump}. Add {SshFolder}/id_ed25519.pub there."
-                        )
-                );
-            }
-        }
-
-        await File.AppendAllTextAsync($"{SshFolder}/config", string.Concat(blocks), cancellationToken);
-        await File.AppendAllLinesAsync(
-            $"{SshFolder}/known_hosts",
-            knownHosts.SelectMany(File.ReadAllLines),
-            cancellationToken
-        );
+        var gaps = await SetUpLoginsAsync(machines, cancellationToken);
         Directory.CreateDirectory(Path.GetDirectoryName(DropIn)!);
         await File.WriteAllTextAsync(DropIn, Unit(), cancellationToken);
         await RunAsync(
@@ -193,4 +146,58 @@ internal sealed class PackagedService(string file, StoreChoice store, SshAccess 
         IReadOnlyList<string> parameters,
         CancellationToken cancellationToken
     ) => _host.RequireAsync(attempt, HostCommand.Shell(script, parameters), cancellationToken);
+
+    /// <returns>What is left for the user to do.</returns>
+    private async Task<List<string>> SetUpLoginsAsync(
+        IEnumerable<IReadOnlyList<string>> machines,
+        CancellationToken cancellationToken
+    )
+    {
+        var key = (await File.ReadAllTextAsync($"{SshFolder}/id_ed25519.pub", cancellationToken)).Trim();
+        var (gaps, blocks, knownHosts) = (new List<string>(), new List<string>(), new HashSet<string>());
+        foreach (var addresses in machines)
+        {
+            if (await AuthorizeAsync(addresses, key, cancellationToken) is { } failure)
+            {
+                gaps.Add(
+                    $"The service's login on {addresses[0]}: {failure.Message}. Add {SshFolder}/id_ed25519.pub there."
+                );
+            }
+
+            foreach (var address in addresses)
+            {
+                var settings = (
+                    await RunAsync("read the SSH configuration", """ssh -G -- "$1" """, [address], cancellationToken)
+                )
+                    .Split('\n')
+                    .Select(line => line.Split(' ', 2))
+                    .Where(words => words.Length == 2)
+                    .ToLookup(words => words[0], words => words[1]);
+                blocks.Add(
+                    $"Host {address}\n{string.Concat(s_settings.SelectMany(name => settings[name].Select(value => $"  {name} {value}\n")))}"
+                );
+                knownHosts.UnionWith(
+                    settings["userknownhostsfile"]
+                        .SelectMany(files => files.Split(' '))
+                        .Select(path => SecretReference.PathFrom(path, file))
+                        .Where(File.Exists)
+                );
+                gaps.AddRange(
+                    settings["proxyjump"]
+                        .Concat(settings["proxycommand"])
+                        .Select(jump =>
+                            $"The service's login on the jump host {jump}. Add {SshFolder}/id_ed25519.pub there."
+                        )
+                );
+            }
+        }
+
+        await File.AppendAllTextAsync($"{SshFolder}/config", string.Concat(blocks), cancellationToken);
+        await File.AppendAllLinesAsync(
+            $"{SshFolder}/known_hosts",
+            knownHosts.SelectMany(File.ReadAllLines),
+            cancellationToken
+        );
+        return gaps;
+    }
 }

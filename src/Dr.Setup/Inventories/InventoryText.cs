@@ -51,7 +51,7 @@ internal static class InventoryText
             text,
             [.. machines, .. others],
             $"{endpoint}",
-            [.. Notes(point, cluster, machines, endpoint), .. etcd?.Notes ?? []]
+            [.. Notes(cluster, machines, endpoint).Concat(DataNotes(point, machines)), .. etcd?.Notes ?? []]
         );
 
         string Roles(NewMachine machine) =>
@@ -171,7 +171,6 @@ internal static class InventoryText
         + (machine.SshAddress is { } name ? $", ssh: {{address: {Text(name)}}}}}" : "}");
 
     private static IEnumerable<string> Notes(
-        RecoveryPoint point,
         KubeadmCluster cluster,
         IReadOnlyList<NewMachine> machines,
         ControlPlaneEndpoint endpoint
@@ -218,7 +217,10 @@ internal static class InventoryText
         {
             yield return $"The point lacks the own settings and files of {string.Join(", ", names)}. New machines get the cluster's defaults instead.";
         }
+    }
 
+    private static IEnumerable<string> DataNotes(RecoveryPoint point, IReadOnlyList<NewMachine> machines)
+    {
         foreach (var description in MountedClasses(point))
         {
             yield return $"Decide before the restore: list this storage class under `volumes.refill` if it is lost, or `volumes.reattach` if it has survived. {description}.";

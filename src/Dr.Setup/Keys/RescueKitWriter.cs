@@ -22,7 +22,6 @@ public sealed class RescueKitWriter(DrConfiguration configuration, ProgramEnviro
         List<string> held = [.. identities.Select(identity => $"{identity.Recipient}").Distinct()];
         RefuseIncomplete(held);
         var trusted = new ConfiguredKeys(configuration, environment.Variable).ReadTrusted();
-        var partial = $"{file}.new";
         try
         {
             var authorities = configuration
@@ -53,28 +52,7 @@ public sealed class RescueKitWriter(DrConfiguration configuration, ProgramEnviro
                 // Last, so that a truncated kit is noticed.
                 (RescueKit.OriginEntry, $"{configuration.File}\n"),
             ];
-            File.Delete(partial);
-            using (var stream = LocalFiles.Create(partial))
-            {
-                using (var tar = new TarWriter(stream, TarEntryFormat.Ustar, leaveOpen: true))
-                {
-                    entries.ForEach(entry =>
-                        tar.WriteEntry(
-                            new UstarTarEntry(TarEntryType.RegularFile, entry.Name)
-                            {
-                                Mode = OwnerOnly,
-                                ModificationTime = environment.Clock.GetUtcNow(),
-                                DataStream = new MemoryStream(Encoding.UTF8.GetBytes(entry.Text)),
-                            }
-                        )
-                    );
-                }
-
-                stream.Flush(flushToDisk: true);
-            }
-
-            File.Move(partial, file, overwrite: true);
-            LocalFiles.SyncFolder(Path.GetDirectoryName(file)!);
+            WriteTar(file, entries);
             return new WrittenKit(
                 environment.Clock.GetUtcNow(),
                 [.. configuration.Clusters.Select(cluster => $"{cluster.Name}")],
@@ -135,4 +113,31 @@ public sealed class RescueKitWriter(DrConfiguration configuration, ProgramEnviro
             For other clusters and smaller losses, read /usr/share/doc/dr/runbooks/README.md.
 
             """;
+
+    private void WriteTar(string file, List<(string Name, string Text)> entries)
+    {
+        var partial = $"{file}.new";
+        File.Delete(partial);
+        using (var stream = LocalFiles.Create(partial))
+        {
+            using (var tar = new TarWriter(stream, TarEntryFormat.Ustar, leaveOpen: true))
+            {
+                entries.ForEach(entry =>
+                    tar.WriteEntry(
+                        new UstarTarEntry(TarEntryType.RegularFile, entry.Name)
+                        {
+                            Mode = OwnerOnly,
+                            ModificationTime = environment.Clock.GetUtcNow(),
+                            DataStream = new MemoryStream(Encoding.UTF8.GetBytes(entry.Text)),
+                        }
+                    )
+                );
+            }
+
+            stream.Flush(flushToDisk: true);
+        }
+
+        File.Move(partial, file, overwrite: true);
+        LocalFiles.SyncFolder(Path.GetDirectoryName(file)!);
+    }
 }

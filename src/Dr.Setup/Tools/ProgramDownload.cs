@@ -81,22 +81,26 @@ internal static class ProgramDownload
             )
         )
         {
-            var command = HostCommand.Shell(ReadScript, path) with
-            {
-                OutputLimit = 256 << 20,
-                Timeout = TimeSpan.FromMinutes(30),
-            };
-            programs.Add(
-                await host.RequireAsync($"copy {tool.Name}", command, cancellationToken) is { Length: > 0 } text
-                && Base64.IsValid(text)
-                    ? (tool, Convert.FromBase64String(text))
-                    : throw new HostException(
-                        $"cannot copy {tool.Name} from {host.Name}: the transfer failed",
-                        "check that gzip is installed there, and try again"
-                    )
-            );
+            programs.Add((tool, await ReadAsync(host, tool, path, cancellationToken)));
         }
 
         return programs;
+    }
+
+    private static async Task<byte[]> ReadAsync(IHost host, Tool tool, string path, CancellationToken cancellationToken)
+    {
+        var command = HostCommand.Shell(ReadScript, path) with
+        {
+            OutputLimit = 256 << 20,
+            Timeout = TimeSpan.FromMinutes(30),
+        };
+        return
+            await host.RequireAsync($"copy {tool.Name}", command, cancellationToken) is { Length: > 0 } text
+            && Base64.IsValid(text)
+            ? Convert.FromBase64String(text)
+            : throw new HostException(
+                $"cannot copy {tool.Name} from {host.Name}: the transfer failed",
+                "check that gzip is installed there, and try again"
+            );
     }
 }

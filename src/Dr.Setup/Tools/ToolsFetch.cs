@@ -10,6 +10,7 @@ using Dr.Modules.Sandboxes;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Runs;
+using Dr.Signing;
 using Dr.Sources.Etcd;
 using Dr.Sources.Etcd.Capture;
 using Dr.Sources.Kubeadm.Capture;
@@ -75,39 +76,7 @@ public sealed class ToolsFetch(DrConfiguration configuration, ClusterOptions clu
             tool => Task.FromResult<Stream>(new MemoryStream(packed[tool.Name])),
             cancellationToken
         );
-        foreach (
-            var (name, options) in configuration
-                .Copies.Select(copy => (copy.Name, copy.Store))
-                .Prepend((CopyOptions.Primary, configuration.Store))
-        )
-        {
-            var store = ConfiguredStore.Open(options, environment);
-            using var connections = store as IDisposable;
-            try
-            {
-                await StoredTools.PutAsync(
-                    store,
-                    new StoreLayout(options.Prefix, cluster.Name),
-                    set,
-                    packed,
-                    key,
-                    cancellationToken
-                );
-            }
-            catch (StoreException exception)
-            {
-                _findings.Add(
-                    new Finding(
-                        Severity.Warning,
-                        Codes.Tools.NotStored,
-                        name,
-                        $"other machines cannot take the programs from this store: {exception.Message}",
-                        exception.Hint
-                    )
-                );
-            }
-        }
-
+        await StoreAsync(set, packed, key, cancellationToken);
         return _findings;
     }
 
@@ -202,5 +171,33 @@ public sealed class ToolsFetch(DrConfiguration configuration, ClusterOptions clu
             )
         );
         return [];
+    }
+
+    private async Task StoreAsync(
+        ToolSet set,
+        Dictionary<string, byte[]> packed,
+        SigningKey key,
+        CancellationToken cancellationToken
+    )
+    {
+        foreach (
+            var (name, options) in configuration
+                .Copies.Select(copy => (copy.Name, copy.Store))
+                .Prepend((CopyOptions.Primary, configuration.Store))
+        )
+        {
+            var store = ConfiguredStore.Open(options, environment);
+            using var connections = store as IDisposable;
+            try
+            {
+                var layout = new StoreLayout(options.Prefix, cluster.Name);
+                await StoredTools.PutAsync(store, layout, set, packed, key, cancellationToken);
+            }
+            catch (StoreException exception)
+            {
+                var message = $"other machines cannot take the programs from this store: {exception.Message}";
+                _findings.Add(new Finding(Severity.Warning, Codes.Tools.NotStored, name, message, exception.Hint));
+            }
+        }
     }
 }

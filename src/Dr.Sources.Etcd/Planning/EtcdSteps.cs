@@ -45,33 +45,8 @@ public static class EtcdSteps
                 .BeforeBarriers(PlanBarrier.Fenced),
             new(Inspect, "compute the expected state from the snapshot", [Stage], "nothing to undo: it only reads"),
         ];
-        steps.AddRange(
-            members.Select(member =>
-                RestoreStep.On(
-                    member.Host,
-                    Restore,
-                    $"restore {member.Name}'s data",
-                    [Fence],
-                    // The step may have failed because the directory holds other data.
-                    $"remove {member.DataDirectory} on {member.Host}, while {member.Name} is stopped, "
-                        + $"if it holds {MarkOf(plan.Run)}"
-                )
-            )
-        );
-        // Members need each other to become ready, and some must not elect a leader while others have no data yet.
-        steps.AddRange(
-            members.Select(member =>
-                RestoreStep
-                    .On(
-                        member.Host,
-                        Start,
-                        $"start {member.Name}",
-                        Each(Restore, members),
-                        $"stop {member.Name} on {member.Host}"
-                    )
-                    .AfterBarriers(PlanBarrier.FilesPlaced, PlanBarrier.HostsPrepared)
-            )
-        );
+        steps.AddRange(members.Select(member => Restoring(member, plan.Run)));
+        steps.AddRange(members.Select(member => Starting(member, members)));
         steps.Add(new(Quorum, "wait for a quorum", Each(Start, members), "stop all members"));
         steps.Add(
             new RestoreStep(
@@ -131,4 +106,20 @@ public static class EtcdSteps
 
     private static string Files(Inventory inventory) =>
         string.Join(", ", inventory.Hosts.Select(host => $"{HostSteps.ClaimFile(host)} on {host.Name}"));
+
+    // The step may fail because the directory holds other data.
+    private static RestoreStep Restoring(EtcdMemberEntry member, RunId run) =>
+        RestoreStep.On(
+            member.Host,
+            Restore,
+            $"restore {member.Name}'s data",
+            [Fence],
+            $"remove {member.DataDirectory} on {member.Host}, while {member.Name} is stopped, if it holds {MarkOf(run)}"
+        );
+
+    // Members need each other to become ready, and some must not elect a leader while others have no data yet.
+    private static RestoreStep Starting(EtcdMemberEntry member, IReadOnlyList<EtcdMemberEntry> all) =>
+        RestoreStep
+            .On(member.Host, Start, $"start {member.Name}", Each(Restore, all), $"stop {member.Name} on {member.Host}")
+            .AfterBarriers(PlanBarrier.FilesPlaced, PlanBarrier.HostsPrepared);
 }

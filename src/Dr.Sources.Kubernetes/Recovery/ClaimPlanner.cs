@@ -45,15 +45,20 @@ internal sealed class ClaimPlanner(
             };
         }
 
-        if (
-            original is null
-            || inventory.Volumes != VolumeMode.Keep
-            || planned.Request.TextAt("storageClassName") != PlannedClaim.ClassOf(claim.Content!)
-        )
-        {
-            return planned;
-        }
+        var keepsClass = planned.Request.TextAt("storageClassName") == PlannedClaim.ClassOf(claim.Content!);
+        return original is not null && inventory.Volumes == VolumeMode.Keep && keepsClass
+            ? await WithOwnVolumeAsync(claim, planned, original, cancellationToken)
+            : planned;
+    }
 
+    /// <summary>Binds a new claim to the volume that has survived, or to one made from the captured volume, if that is safe.</summary>
+    private async Task<PlannedClaim> WithOwnVolumeAsync(
+        SelectedObject claim,
+        PlannedClaim planned,
+        string original,
+        CancellationToken cancellationToken
+    )
+    {
         var name = claim.IsCopy ? $"{original}-{claim.Name.Namespace}" : original;
         if (await FindVolumeAsync(client, name, cancellationToken) is { } survivor)
         {

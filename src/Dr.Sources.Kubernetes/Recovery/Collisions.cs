@@ -175,15 +175,7 @@ internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInven
             );
         }
 
-        if (
-            isBeside
-            && (
-                service.Content.At("spec", "loadBalancerIP")
-                ?? service.Content.At("spec", "externalIPs")
-                ?? service.Content.At("metadata", "annotations", PlannedChanges.ExternalName)
-            )
-                is not null
-        )
+        if (isBeside && ExternalAddress(service.Content!) is not null)
         {
             plan = plan with { NoExternalAddress = [.. plan.NoExternalAddress, name] };
             Add(
@@ -216,4 +208,9 @@ internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInven
                 ]
             );
     }
+
+    private static JsonNode? ExternalAddress(JsonObject service) =>
+        service.At("spec", "loadBalancerIP")
+        ?? service.At("spec", "externalIPs")
+        ?? service.At("metadata", "annotations", PlannedChanges.ExternalName);
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
@@ -135,20 +136,7 @@ internal sealed class RehearseAction(TargetCluster target) : IStepAction
         {
             return s_skipped;
         }
-        // Its priority class is among the restored objects.
-        catch (ClusterException e)
-            when (e.Status?.Message.Contains("no PriorityClass with name", StringComparison.Ordinal) == true
-                && staged.Objects.Any(other =>
-                    other.Name.Type.Kind == "PriorityClass"
-                    && other.Name.Name == content.TextAt("spec", "priorityClassName")
-                )
-            )
-        {
-            return s_skipped;
-        }
-        // The range that contains its address is among the restored objects.
-        catch (ClusterException e)
-            when (Refusals.IsOfRange(e) && staged.Objects.Any(other => other.Name.Type.Name == AddressRanges))
+        catch (ClusterException e) when (staged.Objects.Any(other => Provides(other.Name, e, content)))
         {
             return s_skipped;
         }
@@ -161,4 +149,11 @@ internal sealed class RehearseAction(TargetCluster target) : IStepAction
             };
         }
     }
+
+    /// <summary>Whether that object is what the server found missing: the priority class, or a range for an address.</summary>
+    private static bool Provides(ObjectName other, ClusterException refusal, JsonObject content) =>
+        other.Type.Kind == "PriorityClass"
+            ? other.Name == content.TextAt("spec", "priorityClassName")
+                && refusal.Status?.Message.Contains("no PriorityClass with name", StringComparison.Ordinal) == true
+            : other.Type.Name == AddressRanges && Refusals.IsOfRange(refusal);
 }

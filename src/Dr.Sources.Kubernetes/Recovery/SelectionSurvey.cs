@@ -46,16 +46,7 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
                 : selected.Nothing(source, new ObjectNames(known));
         }
 
-        var secrets = selected.All.FindAll(item => item.Name.Type == ApiTypes.Secrets);
-        var selection = new SelectionPlan(selected.All.Count - secrets.Count)
-        {
-            Secrets = secrets.Count,
-            SecretNamespaces = [.. secrets.Select(secret => secret.Name.Namespace!).Distinct()],
-            SecretsObstacle = obstacle is null ? null : $"{obstacle.Message}; {obstacle.Hint}",
-            Unmatched = selected.Unmatched,
-            Reconcilers = inventory.Kind.ExaminesTarget ? selected.Reconcilers.All : [],
-            HasExported = selected.HasExported,
-        };
+        var selection = Summarize(inventory, selected, obstacle);
         _notices.AddRange(inventory.Resolved?.Findings ?? []);
         _notices.AddRange(selected.Unmatched.Select(Unmatched));
         if (
@@ -76,7 +67,7 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
             inventory = inventory with
             {
                 WithSecrets =
-                    secrets.Count > 0
+                    selection.Secrets > 0
                     || (
                         decoded?.Secrets.Any()
                         ?? (
@@ -237,4 +228,18 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
             "all selected objects of this state exist, so none is created",
             "to get deleted objects back, add --before-deletion, or --at with a time from `dr-restore history`"
         );
+
+    private static SelectionPlan Summarize(ObjectsInventory inventory, SelectedObjects selected, DrException? obstacle)
+    {
+        var secrets = selected.All.FindAll(item => item.Name.Type == ApiTypes.Secrets);
+        return new SelectionPlan(selected.All.Count - secrets.Count)
+        {
+            Secrets = secrets.Count,
+            SecretNamespaces = [.. secrets.Select(secret => secret.Name.Namespace!).Distinct()],
+            SecretsObstacle = obstacle is null ? null : $"{obstacle.Message}; {obstacle.Hint}",
+            Unmatched = selected.Unmatched,
+            Reconcilers = inventory.Kind.ExaminesTarget ? selected.Reconcilers.All : [],
+            HasExported = selected.HasExported,
+        };
+    }
 }

@@ -36,8 +36,40 @@ public static class TablePlanner
             );
         }
 
+        var schemas = tables.Select(table => new SchemaPlan(table.Schema, table.Target)).Distinct().ToList();
+        return plan.With(
+            [
+                .. tables.Select(Decide),
+                new(
+                    "other tables",
+                    "unchanged",
+                    "their rows may refer to rows that the point lacks; the report lists those"
+                ),
+            ],
+            Steps(target, tables)
+        ) with
+        {
+            MySql = new MySqlRestorePlan(source, target, schemas)
+            {
+                Tables = tables,
+                KeptTables = kept.Count == 0 ? null : [.. kept.Select(table => $"{table}")],
+            },
+        };
+    }
+
+    private static Decision Decide(TablePlan table) =>
+        new(
+            $"table {table.Schema}.{table.Name}",
+            $"restored as {table}",
+            table.Exists
+                ? "the existing table is DROPPED once the result is verified"
+                : "there is no table of that name on the server"
+        );
+
+    private static RestoreStep[] Steps(MySqlTargetFacts target, IReadOnlyList<TablePlan> tables)
+    {
         var staged = string.Join(", ", tables.Select(table => $"{table.Target}.{table.Staging}"));
-        RestoreStep[] steps =
+        return
         [
             new RestoreStep(
                 MySqlSteps.Preflight,
@@ -64,35 +96,7 @@ public static class TablePlanner
                 "restore the tables from a newer point"
             ).BeforeBarriers(PlanBarrier.DatabaseRestored, PlanBarrier.Finished),
         ];
-        var schemas = tables.Select(table => new SchemaPlan(table.Schema, table.Target)).Distinct().ToList();
-        return plan.With(
-            [
-                .. tables.Select(Decide),
-                new(
-                    "other tables",
-                    "unchanged",
-                    "their rows may refer to rows that the point lacks; the report lists those"
-                ),
-            ],
-            steps
-        ) with
-        {
-            MySql = new MySqlRestorePlan(source, target, schemas)
-            {
-                Tables = tables,
-                KeptTables = kept.Count == 0 ? null : [.. kept.Select(table => $"{table}")],
-            },
-        };
     }
-
-    private static Decision Decide(TablePlan table) =>
-        new(
-            $"table {table.Schema}.{table.Name}",
-            $"restored as {table}",
-            table.Exists
-                ? "the existing table is DROPPED once the result is verified"
-                : "there is no table of that name on the server"
-        );
 }
 
 /// <summary>One table to restore.</summary>

@@ -135,21 +135,29 @@ internal sealed class VolumeCopy(SessionHost node, ClusterStorage cluster)
                 $"{(long)timeLimit.TotalSeconds}",
                 Words(hook?.Before),
                 Words(hook?.After),
-                $"--host={wanted.Node}",
-                $"--tag={(wanted.Excluded.Count == 0 ? volume.Name : StoredPart.Tag)}",
-                "--no-scan",
-                // A restore onto a mount point keeps the old data inside it.
-                "--exclude=.dr-before-*",
-                "--exclude=.dr-restore-*",
-                $"--exclude={NodeSession.ScratchPrefix}*",
-                .. wanted.Excluded,
-                .. parent is null ? (string[])["--force"] : [$"--parent={parent}", "--skip-if-unchanged"],
+                .. ResticOptions(wanted, parent),
             ],
             node.Timeout,
             (2 * timeLimit) + s_cleanup,
             cancellationToken
         );
-        var lines = result.Output.Split('\n');
+        return Evaluate(wanted, result, parent, startedAt, directories) with
+        {
+            Mount = mount,
+            HasHook = hook is not null,
+        };
+    }
+
+    /// <param name="directories">Null for a mounted volume.</param>
+    private CopyResult Evaluate(
+        WantedVolume wanted,
+        HostResult result,
+        string? parent,
+        DateTimeOffset startedAt,
+        NodeDirectories? directories
+    )
+    {
+        var (volume, lines) = (wanted.Volume, result.Output.Split('\n'));
         var summary = ResticOutput.Summary(result);
         var files = (long?)summary?["total_files_processed"] ?? 0;
 
@@ -185,8 +193,6 @@ internal sealed class VolumeCopy(SessionHost node, ClusterStorage cluster)
             AfterFailure = lines
                 .FirstOrDefault(line => line.StartsWith(AfterFailed, StringComparison.Ordinal))
                 ?[AfterFailed.Length..],
-            Mount = mount,
-            HasHook = hook is not null,
             Scan = FileScan.Parse(lines),
             IsHalfRestored = lines.Contains("half restored"),
             IsAbsent = result.ExitCode is NoDirectory or NotMounted,
@@ -232,4 +238,17 @@ internal sealed class VolumeCopy(SessionHost node, ClusterStorage cluster)
                 "run the backup in a terminal to see restic's error"
             ),
         };
+
+    private static IEnumerable<string> ResticOptions(WantedVolume wanted, string? parent) =>
+        [
+            $"--host={wanted.Node}",
+            $"--tag={(wanted.Excluded.Count == 0 ? wanted.Volume.Name : StoredPart.Tag)}",
+            "--no-scan",
+            // A restore onto a mount point keeps the old data inside it.
+            "--exclude=.dr-before-*",
+            "--exclude=.dr-restore-*",
+            $"--exclude={NodeSession.ScratchPrefix}*",
+            .. wanted.Excluded,
+            .. parent is null ? (string[])["--force"] : [$"--parent={parent}", "--skip-if-unchanged"],
+        ];
 }

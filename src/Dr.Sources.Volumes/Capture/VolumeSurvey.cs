@@ -248,17 +248,18 @@ internal sealed class VolumeSurvey
         else
         {
             NotProtected++;
-            Findings.Add(
-                new Finding(
-                    Severity.Warning,
-                    Codes.Volumes.NotProtected,
-                    volume.Name,
-                    $"the data of the PersistentVolume {volume.Volume} is not protected: its type is {volume.Type}",
-                    volume.MountedType is null
-                        ? "Dr copies only file systems: back it up with another tool, then list it under volumes.acknowledgeUnprotected in dr.yaml"
-                        : "set volumes.types to all in dr.yaml; or back it up with another tool, and list it under volumes.acknowledgeUnprotected"
-                )
-            );
+            Findings.Add(Unprotected(volume));
         }
     }
+
+    private static Finding Unprotected(ClusterVolume volume) =>
+        new(
+            Severity.Warning,
+            Codes.Volumes.NotProtected,
+            volume.Name,
+            $"the data of the PersistentVolume {volume.Volume} is not protected: its type is {volume.Type}",
+            volume.MountedType is null
+                ? "Dr copies only file systems: back it up with another tool, then list it under volumes.acknowledgeUnprotected in dr.yaml"
+                : "set volumes.types to all in dr.yaml; or back it up with another tool, and list it under volumes.acknowledgeUnprotected"
+        );
 }

@@ -32,15 +32,7 @@ internal static class ClaimTargets
                 var isRecreated = IsRecreated(claim, snapshot);
                 if (isUsed && inventory.KeepsFiles && HasOwnName(claim, snapshot))
                 {
-                    skipped.Add(
-                        isRecreated ? Kept(snapshot.Name, $"a pod uses it; {Recreated}", hasSurvived: false)
-                        : withFiles.Contains(claim.Name) ? Kept(snapshot.Name, "a pod uses it", hasSurvived: true)
-                        : Kept(
-                            snapshot.Name,
-                            "a pod uses it; the volume is empty, or Dr could not read it",
-                            hasSurvived: false
-                        )
-                    );
+                    skipped.Add(KeptInUse(snapshot.Name, isRecreated, withFiles.Contains(claim.Name)));
                     continue;
                 }
 
@@ -63,25 +55,15 @@ internal static class ClaimTargets
                 }
                 else if (claim.Binding == ClaimBinding.Exists)
                 {
-                    fills.Add(
-                        new(snapshot, claim.Name, FillMode.ExistingClaim)
-                        {
-                            Replaces = volume is not null && !inventory.KeepsFiles,
-                            IsRecreated = isRecreated,
-                        }
-                    );
+                    var fill = new VolumeFill(snapshot, claim.Name, FillMode.ExistingClaim)
+                    {
+                        IsRecreated = isRecreated,
+                    };
+                    fills.Add(fill with { Replaces = volume is not null && !inventory.KeepsFiles });
                 }
                 else
                 {
-                    skipped.Add(
-                        claim.HasSurvived && !isRecreated
-                            ? Kept(snapshot.Name, "its storage has outlived the claim", inventory.KeepsFiles)
-                            : Kept(
-                                snapshot.Name,
-                                "its PersistentVolume is new, and Dr cannot check that the storage has survived",
-                                hasSurvived: false
-                            )
-                    );
+                    skipped.Add(KeptOnStorage(snapshot.Name, claim.HasSurvived && !isRecreated, inventory.KeepsFiles));
                 }
             }
             catch (DrException exception)
@@ -90,14 +72,8 @@ internal static class ClaimTargets
             }
         }
 
-        return VolumesPlanner.Checked(
-            new(false, targets, [])
-            {
-                Fills = fills,
-                Skipped = skipped,
-                KeepsFiles = inventory.KeepsFiles,
-            }
-        );
+        var plan = new VolumesRestorePlan(false, targets, []) { Fills = fills, Skipped = skipped };
+        return VolumesPlanner.Checked(plan with { KeepsFiles = inventory.KeepsFiles });
     }
 
     /// <param name="hasSurvived">The files are known to be the claim's own, and the request is to keep such files. Nothing is left to do.</param>
@@ -142,4 +118,18 @@ internal static class ClaimTargets
                 "move the volume to another node with `dr-restore run POINT --inventory FILE --only volumes` and volumes.nodes in the inventory"
             );
     }
+
+    private static Finding KeptInUse(string name, bool isRecreated, bool hasFiles) =>
+        isRecreated ? Kept(name, $"a pod uses it; {Recreated}", hasSurvived: false)
+        : hasFiles ? Kept(name, "a pod uses it", hasSurvived: true)
+        : Kept(name, "a pod uses it; the volume is empty, or Dr could not read it", hasSurvived: false);
+
+    private static Finding KeptOnStorage(string name, bool isSameStorage, bool keepsFiles) =>
+        isSameStorage
+            ? Kept(name, "its storage has outlived the claim", keepsFiles)
+            : Kept(
+                name,
+                "its PersistentVolume is new, and Dr cannot check that the storage has survived",
+                hasSurvived: false
+            );
 }

@@ -50,12 +50,8 @@ internal static class VolumesSteps
         // Without an affinity, the pod would be scheduled on any node as soon as its old node is removed.
         if (volumes.IsRebuild && volumes.Targets.Any(target => target is { Moves: true, Snapshot.IsPinned: false }))
         {
-            yield return new RestoreStep(
-                Pin,
-                "give a node affinity to moved volumes that have none",
-                [.. after],
-                MoveBack
-            )
+            const string Title = "give a node affinity to moved volumes that have none";
+            yield return new RestoreStep(Pin, Title, [.. after], MoveBack)
                 .AfterBarriers(PlanBarrier.StateRestored, PlanBarrier.ApiReady)
                 .BeforeBarriers(PlanBarrier.ReadyToReschedule);
             after.Add(Pin);

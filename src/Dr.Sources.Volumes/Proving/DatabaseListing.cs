@@ -43,19 +43,13 @@ internal sealed class DatabaseListing(LocalRestic restic, string scratch)
                 .. databases.UnionBy(isOld ? StoredDatabase.Guess(snapshot, files) : [], database => database.Name),
             ];
             var paths = PathsOn(snapshot).ToHashSet();
-            foreach (var file in files)
-            {
-                for (
-                    var path = file.Path;
-                    path is not null;
-                    path = path.Length == 0 ? null : Path.GetDirectoryName(path)
+            foreach (
+                var (path, size) in files.SelectMany(file =>
+                    WithParents(file.Path).Where(paths.Contains).Select(path => (path, file.Size))
                 )
-                {
-                    if (paths.Contains(path))
-                    {
-                        sizes[(snapshot.Name, path)] = sizes.GetValueOrDefault((snapshot.Name, path)) + file.Size;
-                    }
-                }
+            )
+            {
+                sizes[(snapshot.Name, path)] = sizes.GetValueOrDefault((snapshot.Name, path)) + size;
             }
 
             // What is left of a removed or upgraded server is not a database.
@@ -95,4 +89,7 @@ internal sealed class DatabaseListing(LocalRestic restic, string scratch)
                 || FileScan.IsWithin(file.Path, Path.Combine(path, "mysql"))
             ) && !files.Exists(file => file.Path == Path.Combine(path, "global/pg_control.old"));
     }
+
+    private static IEnumerable<string> WithParents(string path) =>
+        path.Length == 0 ? [path] : WithParents(Path.GetDirectoryName(path) ?? "").Prepend(path);
 }

@@ -50,25 +50,28 @@ internal sealed class DatabaseProof(
             history,
             cancellationToken
         );
-        var trial = new DatabaseTrial(
-            restic,
-            _facts,
-            context.Sandbox,
-            new EnginePrograms(context.Options, context.Programs, _clock)
-        );
+        return await ProveAsync(databases, restic, history, cancellationToken);
+    }
+
+    private async Task<ProvenItems> ProveAsync(
+        List<StoredDatabase> databases,
+        LocalRestic restic,
+        DatabaseHistory history,
+        CancellationToken cancellationToken
+    )
+    {
+        var programs = new EnginePrograms(context.Options, context.Programs, _clock);
+        var trial = new DatabaseTrial(restic, _facts, context.Sandbox, programs);
         var report = new DatabaseRows(context.Manifest, history);
         using var budget = new CancellationTokenSource(context.Options.Deadline / 2, _clock);
         var hasLargeStarted = false;
         foreach (var database in InTurn(databases, history))
         {
             var isGuess = database.Snapshot.Consistency == Consistency.Unknown;
-            if (
-                (
-                    FindLimit(database, budget.IsCancellationRequested)
-                    ?? (isGuess ? null : await trial.FindObstacleAsync(database, cancellationToken))
-                ) is
-                { } obstacle
-            )
+            var obstacle =
+                FindLimit(database, budget.IsCancellationRequested)
+                ?? (isGuess ? null : await trial.FindObstacleAsync(database, cancellationToken));
+            if (obstacle is not null)
             {
                 report.Add(database, obstacle, hadTurn: false);
                 continue;
@@ -81,13 +84,7 @@ internal sealed class DatabaseProof(
                     $"proof/database@{database.Name}",
                     $"restore and check {database.Name}",
                     () => trial.RunAsync(database, isGuess, stop.Token),
-                    result =>
-                        result.Verdict?.Reason switch
-                        {
-                            null => "not a database",
-                            "" => "passed",
-                            var reason => reason,
-                        }
+                    result => Describe(result.Verdict)
                 );
                 if (verdict is not null)
                 {
@@ -128,4 +125,9 @@ internal sealed class DatabaseProof(
             : isLate ? EngineVerdict.NotChecked("it waits for its turn", MoreTime)
             : null;
     }
+
+    private static string Describe(EngineVerdict? verdict) =>
+        verdict is null ? "not a database"
+        : verdict.Reason is "" ? "passed"
+        : verdict.Reason;
 }

@@ -3,6 +3,7 @@ using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
+using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Planning;
@@ -68,15 +69,7 @@ internal sealed class FillAction(VolumeTools tools, RestoreSource.FromPoint sour
                         stalled[storageClass] = exception;
                     }
 
-                    findings.Add(
-                        new Finding(
-                            Severity.Critical,
-                            Codes.Volumes.RestoreFailed,
-                            fill.Snapshot.Name,
-                            exception.Message,
-                            $"{exception.Hint}; then run `dr-restore resume {plan.Run}`"
-                        )
-                    );
+                    findings.Add(Failed(plan, fill, exception));
                 }
             }
         );
@@ -86,6 +79,15 @@ internal sealed class FillAction(VolumeTools tools, RestoreSource.FromPoint sour
             [.. findings]
         );
     }
+
+    private static Finding Failed(RestorePlan plan, VolumeFill fill, DrException error) =>
+        new(
+            Severity.Critical,
+            Codes.Volumes.RestoreFailed,
+            fill.Snapshot.Name,
+            error.Message,
+            $"{error.Hint}; then run `dr-restore resume {plan.Run}`"
+        );
 }
 
 internal sealed record FilledVolumes(IReadOnlyList<FilledVolume> Volumes);

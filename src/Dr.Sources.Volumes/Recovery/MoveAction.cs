@@ -49,11 +49,21 @@ internal sealed class MoveAction(string name, TargetApi api) : IStepAction
         }
 
         var text = $"{HumanText.Count(moving.Count - findings.Count, "volume")} moved";
-        if (name == VolumesSteps.Pin)
-        {
-            return StepOutcome.Of(text);
-        }
+        return name == VolumesSteps.Pin
+            ? StepOutcome.Of(text)
+            : await FinishAsync(context, text, placed, restored, findings, cancellationToken);
+    }
 
+    private async Task<StepOutcome> FinishAsync(
+        StepContext context,
+        string text,
+        List<PlacedVolumes> placed,
+        List<VolumeTarget> restored,
+        List<Finding> findings,
+        CancellationToken cancellationToken
+    )
+    {
+        var volumes = context.Plan.RequiredVolumes;
         var filled = await FillCheck.RunAsync(api, context, findings, cancellationToken);
         List<VolumeSnapshot> snapshots =
         [

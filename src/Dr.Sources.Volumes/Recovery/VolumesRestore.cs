@@ -90,20 +90,7 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
             cancellationToken
         );
         volumes = await FailedDatabases.MarkAsync(volumes, point, cancellationToken);
-        if (volumes.Fills.Count > 0 && !ApiOf(inventory).IsKnown)
-        {
-            throw new DrException(
-                ErrorCode.Usage,
-                "cannot refill volumes: the inventory does not say how to reach the API server",
-                "set volumes.kubeconfig in the inventory to an administrator's kubeconfig"
-            );
-        }
-
-        if (volumes.Targets.Count + volumes.Fills.Count > 0)
-        {
-            await tools.RequireAsync(cancellationToken);
-        }
-
+        await RequireMeansAsync(inventory, volumes, cancellationToken);
         return plan.With([.. VolumesPlanner.Decisions(plan, volumes)], [.. VolumesSteps.For(plan, volumes)]) with
         {
             Volumes = volumes,
@@ -185,5 +172,26 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
             }
         }
         return volumes;
+    }
+
+    private async Task RequireMeansAsync(
+        Inventory inventory,
+        VolumesRestorePlan volumes,
+        CancellationToken cancellationToken
+    )
+    {
+        if (volumes.Fills.Count > 0 && !ApiOf(inventory).IsKnown)
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                "cannot refill volumes: the inventory does not say how to reach the API server",
+                "set volumes.kubeconfig in the inventory to an administrator's kubeconfig"
+            );
+        }
+
+        if (volumes.Targets.Count + volumes.Fills.Count > 0)
+        {
+            await tools.RequireAsync(cancellationToken);
+        }
     }
 }

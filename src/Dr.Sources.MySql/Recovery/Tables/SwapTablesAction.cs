@@ -122,14 +122,8 @@ internal sealed class SwapTablesAction(TargetServer server, PointScripts scripts
         }
 
         var relations = TableRelations.Of(copies, live, inventory, scripts.Flavour == session.Flavour);
-        relations = relations with
-        {
-            Findings =
-            [
-                .. relations.Findings,
-                .. await CascadeCheck.RunAsync(session, relations, live, cancellationToken),
-            ],
-        };
+        var cascades = await CascadeCheck.RunAsync(session, relations, live, cancellationToken);
+        relations = relations with { Findings = [.. relations.Findings, .. cascades] };
         var swap = new TableSwap(session, copies, live, relations);
         await swap.PrepareAsync(cancellationToken);
         using var saved = new MemoryStream(DrJson.ToBytes(relations));
