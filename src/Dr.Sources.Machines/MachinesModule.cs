@@ -45,8 +45,6 @@ public sealed class MachinesModule : ISourceModule
             ("services.", "whole-cluster-lost.md"),
         ];
 
-    public IConfiguredSource? Configure(YamlSection cluster) => null;
-
     public Inventory ReadInventory(YamlSection root, Inventory inventory) =>
         inventory with
         {
@@ -76,8 +74,6 @@ public sealed class MachinesModule : ISourceModule
         [new ServicesRestore(setup), new LoadBalancerRestore(setup)];
 
     public IHostMeasurer CreateHostMeasurer(RestoreSetup setup) => new HostMeasurer(setup);
-
-    public SourceVerdict? Evaluate(Manifest manifest, RestorePlan plan, RestoreReport report) => null;
 
     public IEnumerable<ReportLines> Describe(RestoreReport report) =>
         [

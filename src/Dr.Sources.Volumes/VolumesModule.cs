@@ -28,14 +28,10 @@ using Dr.Sources.Volumes.Retention;
 namespace Dr.Sources.Volumes;
 
 /// <summary>The files on PersistentVolumes, copied by stock restic into one repository for each cluster.</summary>
-public sealed class VolumesModule : ISourceModule
+public sealed class VolumesModule(VolumeTools tools) : ISourceModule
 {
-    private readonly VolumeTools _tools;
-
     public VolumesModule()
         : this(VolumeTools.Standard) { }
-
-    public VolumesModule(VolumeTools tools) => _tools = tools;
 
     public string Name => VolumesFacts.Source;
 
@@ -60,7 +56,7 @@ public sealed class VolumesModule : ISourceModule
     public IReadOnlyList<(string Prefix, string Page)> Runbooks => [("volumes.", "alerts.md#volumes")];
 
     public IConfiguredSource? Configure(YamlSection cluster) =>
-        cluster.Section(Name, section => VolumeOptions.Bind(section, cluster.Has(RestoreParts.Objects), _tools));
+        cluster.Section(Name, section => VolumeOptions.Bind(section, cluster.Has(RestoreParts.Objects), tools));
 
     public Inventory ReadInventory(YamlSection root, Inventory inventory) =>
         inventory with
@@ -89,7 +85,7 @@ public sealed class VolumesModule : ISourceModule
         return [.. list.Report.Items.Select(item => $"{item.Subject}: {item.Text}")];
     }
 
-    public ISharedData SharedData(SourceStorage storage) => new SnapshotPruning(_tools, storage);
+    public ISharedData SharedData(SourceStorage storage) => new SnapshotPruning(tools, storage);
 
     public ISharedObjects SharedObjects { get; } = new RepositoryObjects();
 
@@ -97,7 +93,7 @@ public sealed class VolumesModule : ISourceModule
         RestoreSource.FromPoint source,
         CancellationToken cancellationToken
     ) =>
-        _tools.Program is null
+        tools.Program is null
             ?
             [
                 new Finding(
@@ -109,7 +105,7 @@ public sealed class VolumesModule : ISourceModule
                 ),
             ]
         : await ResticCheck.RunAsync(
-            await LocalRestic.OpenAsync(_tools, source, cancellationToken),
+            await LocalRestic.OpenAsync(tools, source, cancellationToken),
             null,
             cancellationToken
         )
@@ -120,7 +116,7 @@ public sealed class VolumesModule : ISourceModule
     /// <remarks>It restores the files of the claims that the same plan restores.</remarks>
     public Inventory Target(ItemRequest request, Inventory inventory)
     {
-        var options = request.Sources.OfType<VolumeOptions>().FirstOrDefault() ?? new(_tools);
+        var options = request.Sources.OfType<VolumeOptions>().FirstOrDefault() ?? new(tools);
         return inventory with
         {
             Volumes = new()
@@ -148,7 +144,7 @@ public sealed class VolumesModule : ISourceModule
         CancellationToken cancellationToken
     )
     {
-        var restic = (_tools with { Path = search.Context.Variable("PATH") }).Program;
+        var restic = (tools with { Path = search.Context.Variable("PATH") }).Program;
         return Task.FromResult<IReadOnlyList<RequiredProgram>>([
             new("restic", Name, restic, VolumeTools.InstallHint),
             search.Ssh,
@@ -177,7 +173,7 @@ public sealed class VolumesModule : ISourceModule
         });
     }
 
-    public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) => [new VolumesRestore(_tools, setup)];
+    public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) => [new VolumesRestore(tools, setup)];
 
     public async Task<Inventory> PrepareProofAsync(
         ProofContext context,
@@ -189,7 +185,7 @@ public sealed class VolumesModule : ISourceModule
         {
             if (VolumesFacts.Of(context.Manifest).Volumes > 0)
             {
-                await _tools.RequireAsync(cancellationToken);
+                await tools.RequireAsync(cancellationToken);
             }
 
             return inventory with
@@ -212,10 +208,10 @@ public sealed class VolumesModule : ISourceModule
         RestoreSource.FromPoint source,
         IProgress<RunEvent> progress,
         CancellationToken cancellationToken
-    ) => await new DatabaseProof(_tools, context, source, progress).RunAsync(cancellationToken);
+    ) => await new DatabaseProof(tools, context, source, progress).RunAsync(cancellationToken);
 
     public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) =>
-        new VolumeBrowser(_tools, source, scratch);
+        new VolumeBrowser(tools, source, scratch);
 
     public SourceVerdict? Evaluate(Manifest manifest, RestorePlan plan, RestoreReport report) =>
         report.Volumes is { } volumes

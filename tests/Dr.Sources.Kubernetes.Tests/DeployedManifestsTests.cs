@@ -50,7 +50,7 @@ public sealed class DeployedManifestsTests(SharedApiServer shared)
         {
             var server = await shared.GetAsync(version);
             var role = Read(
-                await ExportRole.PrintAsync(Clusters.Options(server.Kubeconfig), TimeProvider.System, Cancellation)
+                await ExportRole.PrintAsync(Clusters.Options(server.Kubeconfig), [], TimeProvider.System, Cancellation)
             );
             var own = await OwnGroupsAsync(server);
             printed.AddRange(Grants(role).Where(grant => own.Contains(grant.Split('/')[0])));

@@ -17,7 +17,7 @@ public sealed class ExportAccessTests(SharedApiServer shared) : IClassFixture<Sh
     {
         var server = await shared.GetAsync();
         var admin = Clusters.Options(server.Kubeconfig);
-        var role = await ExportRole.PrintAsync(admin, TimeProvider.System, Cancellation);
+        var role = await ExportRole.PrintAsync(admin, [], TimeProvider.System, Cancellation);
         await server.ApplyAsync(role, Cancellation);
         await RunPodAsync(server, "10.0.0.31");
         var kubeconfig = await server.KubeconfigOfAccountAsync(ExportRole.Namespace, ExportRole.Name, Cancellation);

@@ -61,7 +61,12 @@ public sealed class ObjectExportTests(BareServer bare) : IClassFixture<BareServe
     {
         var server = bare.Server;
         await using var held = await HeldList.CreateAsync(server);
-        var role = await ExportRole.PrintAsync(Clusters.Options(server.Kubeconfig), TimeProvider.System, Cancellation);
+        var role = await ExportRole.PrintAsync(
+            Clusters.Options(server.Kubeconfig),
+            [],
+            TimeProvider.System,
+            Cancellation
+        );
         await server.ApplyAsync(role, Cancellation);
         var file = server.NewFile("token");
         var first = await WriteTokenAsync(server, file);

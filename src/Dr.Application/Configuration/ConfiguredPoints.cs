@@ -73,7 +73,7 @@ public sealed class ConfiguredPoints : IDisposable
         CancellationToken cancellationToken
     ) =>
         RecoveryPointId.TryParse(text, out var id)
-            ? new ChosenPoint(await OpenAsync(id, cancellationToken), [])
+            ? new ChosenPoint(await OpenAsync(id, cancellationToken))
             : ChosenPoint.Select(text, await Catalog.ListAsync(cancellationToken), needed);
 
     public IReadOnlyList<Identity> ReadIdentities() => _keys.ReadIdentities();
@@ -108,7 +108,7 @@ public sealed class ConfiguredPoints : IDisposable
         catch (DrException missing) when (missing.Code == ErrorCode.NoSuchPoint)
         {
             var names = new PointNames(await ListIdsAsync(cancellationToken));
-            throw new DrException(missing.Code, missing.Message, names.Suggest($"{id}"), missing);
+            throw missing.WithHint(names.Suggest($"{id}"));
         }
     }
 

@@ -1,5 +1,6 @@
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
+using Dr.Modules.Sources;
 
 namespace Dr.Application.Configuration;
 
@@ -20,14 +21,7 @@ public static class InvocationConfiguration
         : null;
 
     private static DrConfiguration Read(string file, Invocation invocation) =>
-        WithStore(
-            DrConfiguration.Read(
-                file,
-                invocation.ProgramEnvironment.Variable,
-                SourceModules.Of(invocation.ProgramEnvironment)
-            ),
-            invocation
-        );
+        WithStore(DrConfiguration.Read(file, invocation.ProgramEnvironment.Variable, invocation.Modules()), invocation);
 
     // A command without --store, such as copy, selects its stores itself.
     private static DrConfiguration WithStore(DrConfiguration configuration, Invocation invocation)
@@ -41,4 +35,9 @@ public static class InvocationConfiguration
         return invocation.Options.OfType<StoreAsOfOption>().FirstOrDefault()?.Apply(configuration, invocation)
             ?? configuration;
     }
+
+    public static IReadOnlyList<ISourceModule> Modules(this Invocation invocation) =>
+        SourceModules.Of(invocation.ProgramEnvironment);
+
+    public static PartCatalog Parts(this Invocation invocation) => new(invocation.Modules());
 }

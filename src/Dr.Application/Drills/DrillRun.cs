@@ -209,7 +209,7 @@ public sealed class DrillRun : IDisposable
 
     // Only a warning: the cluster has missed just a rehearsal, which is not worth paging the on-call engineer at night.
     private static Finding BrokeOff(RecoveryPoint point, DrException exception) =>
-        new(Severity.Warning, Codes.Drill.Failed, $"{point.Id}", exception.Message, exception.Hint);
+        Finding.Of(Severity.Warning, Codes.Drill.Failed, $"{point.Id}", exception);
 
     // Without this, the evidence of a partial point would look like that of a complete one.
     private static LeftOut Gap(string source) =>

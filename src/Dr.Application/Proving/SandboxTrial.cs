@@ -99,12 +99,7 @@ public sealed class SandboxTrial(
         {
             // A step's hint says how to resume its run, but this run has been deleted.
             var hint = (exception.InnerException as DrException)?.Hint;
-            throw new DrException(
-                exception.Code,
-                exception.Message,
-                hint ?? "check disk and permissions, then prove the point again",
-                exception
-            );
+            throw exception.WithHint(hint ?? "check disk and permissions, then prove the point again");
         }
     }
 

@@ -70,7 +70,7 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
                 RestoreSeconds = seen.PredictedRecovery?.TotalSeconds,
                 IsRehearsed = RecoveryPrediction.IsRehearsed(drills),
                 Copies = copies,
-                Databases = DatabaseList.Of(seen.Listing, SourceModules.Of(invocation.ProgramEnvironment)),
+                Databases = DatabaseList.Of(seen.Listing, invocation.Modules()),
                 NotProtected = SourceLosses.NotProtectedIn(seen),
                 Findings = [.. verdict.Findings.Where(finding => finding.IsDegrading)],
             };
@@ -78,13 +78,7 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
         catch (DrException exception) when (exception is StoreException or IntegrityException)
         {
             var copies = await CopiesAsync(null, [], []);
-            Finding unknown = new(
-                Severity.Critical,
-                Codes.Protection.Unknown,
-                $"{cluster.Name}",
-                exception.Message,
-                exception.Hint
-            );
+            Finding unknown = Finding.Of(Severity.Critical, Codes.Protection.Unknown, $"{cluster.Name}", exception);
             return summary with { Copies = [.. copies.Select(WithoutLag)], Findings = [unknown] };
         }
 

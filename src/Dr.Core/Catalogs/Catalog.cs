@@ -240,7 +240,7 @@ public sealed class Catalog(
             return await HasManifestAsync(id, cancellationToken)
                 ? new PointReading(
                     null,
-                    new Finding(Severity.Critical, Codes.Point.Unreadable, $"{id}", exception.Message, exception.Hint),
+                    Finding.Of(Severity.Critical, Codes.Point.Unreadable, $"{id}", exception),
                     exception as StoreException
                 )
                 : new PointReading(null, null, null);

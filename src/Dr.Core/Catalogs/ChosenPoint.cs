@@ -4,8 +4,7 @@ using Dr.Proofs;
 namespace Dr.Catalogs;
 
 /// <summary>The point that a restore uses.</summary>
-/// <param name="PassedOver">Newer points that lack a source which the restore needs, newest first.</param>
-public sealed record ChosenPoint(RecoveryPoint Point, IReadOnlyList<RecoveryPoint> PassedOver)
+public sealed record ChosenPoint(RecoveryPoint Point)
 {
     /// <summary>Explains why an older point was chosen; null if none was passed over.</summary>
     public string? Note { get; private init; }
@@ -35,7 +34,7 @@ public sealed record ChosenPoint(RecoveryPoint Point, IReadOnlyList<RecoveryPoin
         var rest = listing with { Points = [.. listing.Points.Except(lacking)] };
         var point = PointSelector.SelectForRestore(text, rest).Point;
         var newer = text == PointSelector.LatestProven ? listing : listing with { Points = lacking, Findings = [] };
-        return new ChosenPoint(point, [.. lacking.Select(entry => entry.Point)])
+        return new ChosenPoint(point)
         {
             Note = Explain(point, newer, needed) is { } why ? $"using {point.Id}, because the newer point {why}" : null,
         };

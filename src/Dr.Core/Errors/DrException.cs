@@ -11,4 +11,6 @@ public class DrException(ErrorCode code, string message, string hint, Exception?
     public ErrorCode Code { get; } = code;
 
     public string Hint { get; } = hint;
+
+    public DrException WithHint(string better) => new(Code, Message, better, this);
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Dr.Errors;
 
 namespace Dr.Findings;
 
@@ -21,4 +22,7 @@ public sealed record Finding(Severity Severity, string Code, string Subject, str
 
     [JsonIgnore]
     public bool IsDegrading => Severity >= Severity.Warning;
+
+    public static Finding Of(Severity severity, string code, string subject, DrException error) =>
+        new(severity, code, subject, error.Message, error.Hint);
 }

@@ -60,6 +60,26 @@ public sealed class PointReader(IObjectReader reader, StoreLayout layout, IReadO
         await OpenAsync(point, entry, plain, consume, cancellationToken);
     }
 
+    /// <summary>Writes the plain bytes of an artifact. They are verified only when this returns.</summary>
+    /// <exception cref="IntegrityException">The bytes are not those that were captured.</exception>
+    public async Task CopyAsync(
+        RecoveryPoint point,
+        ArtifactName name,
+        Stream output,
+        CancellationToken cancellationToken
+    )
+    {
+        var contents = await ReadContentsAsync(point, cancellationToken);
+        await OpenArtifactAsync(
+            point,
+            contents,
+            name,
+            (plain, stop) => plain.CopyToAsync(output, 1 << 20, stop),
+            cancellationToken
+        );
+        await output.FlushAsync(cancellationToken);
+    }
+
     // The plain digest is in the contents, whose stored digest is signed, so it authenticates the same bytes as the stored digest.
     // Hashing both would double the work of a restore, so only the smaller is hashed. For SQL, which compresses five to one, hashing
     // the plain bytes took a sixth of a restore's CPU time. The contents themselves are checked by their stored digest.

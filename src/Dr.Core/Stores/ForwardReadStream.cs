@@ -1,13 +1,13 @@
 namespace Dr.Stores;
 
-/// <summary>Base of the streams that stores hand out: read once, forward only. A subclass writes one method.</summary>
+/// <summary>Base of the streams that are read once, forward only, and asynchronously. A subclass writes one method.</summary>
 public abstract class ForwardReadStream : Stream
 {
     public sealed override bool CanRead => true;
 
     public sealed override bool CanSeek => false;
 
-    public sealed override bool CanWrite => false;
+    public override bool CanWrite => false;
 
     public sealed override long Length => throw new NotSupportedException();
 
@@ -38,5 +38,5 @@ public abstract class ForwardReadStream : Stream
 
     public sealed override void SetLength(long value) => throw new NotSupportedException();
 
-    public sealed override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 }

@@ -18,7 +18,6 @@ namespace Dr.EtcdObjects.Comparison;
 public sealed class CompletenessCheck(PointReader reader, string scratch, IProgress<RunEvent> progress)
 {
     private const string Step = $"verify/{ObjectsFacts.SourceName}";
-    private const int Buffer = 1 << 20;
 
     /// <exception cref="DrException">The snapshot cannot be opened or read.</exception>
     public async Task<IReadOnlyList<Finding>> RunAsync(RecoveryPoint point, CancellationToken cancellationToken)
@@ -51,15 +50,7 @@ public sealed class CompletenessCheck(PointReader reader, string scratch, IProgr
     )
     {
         using var file = AnonymousFile.Create(scratch, $"snapshot-{Environment.ProcessId}");
-        var contents = await reader.ReadContentsAsync(point, cancellationToken);
-        await reader.OpenArtifactAsync(
-            point,
-            contents,
-            EtcdModule.Snapshot,
-            (source, stop) => source.CopyToAsync(file.Content, Buffer, stop),
-            cancellationToken
-        );
-        await file.Content.FlushAsync(cancellationToken);
+        await reader.CopyAsync(point, EtcdModule.Snapshot, file.Content, cancellationToken);
         return TypeCounts.Read(file.Path, RegistryComparison.Revisions(facts), cancellationToken);
     }
 }

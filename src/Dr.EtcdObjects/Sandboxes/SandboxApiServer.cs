@@ -45,11 +45,7 @@ public sealed class SandboxApiServer(Sandbox sandbox, string program, Inventory 
 
     private async Task<ApiClient> ConnectAsync(string kubeconfig, CancellationToken cancellationToken)
     {
-        var client = await ApiClient.ConnectAsync(
-            new ClusterConnectionOptions { Kubeconfig = kubeconfig },
-            sandbox.Clock,
-            cancellationToken
-        );
+        var client = await ApiClient.ConnectAsync(new() { Kubeconfig = kubeconfig }, sandbox.Clock, cancellationToken);
         try
         {
             // The server reports its version before it can serve objects.

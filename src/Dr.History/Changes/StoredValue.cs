@@ -230,18 +230,8 @@ internal sealed record StoredValue(UInt128 Fingerprint)
         hash.Append(field.Bytes);
     }
 
-    private static ReadOnlySpan<byte> Field(ReadOnlySpan<byte> message, int number)
-    {
-        for (var fields = new ProtobufScan(message); fields.MoveNext(); )
-        {
-            if (fields.Field == number)
-            {
-                return fields.Bytes;
-            }
-        }
-
-        return default;
-    }
-
     private static string Text(ReadOnlySpan<byte> bytes) => Encoding.UTF8.GetString(bytes);
+
+    private static ReadOnlySpan<byte> Field(ReadOnlySpan<byte> message, int number) =>
+        ProtobufScan.At(message, number).Bytes;
 }

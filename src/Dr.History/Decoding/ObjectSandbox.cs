@@ -151,7 +151,8 @@ internal sealed class ObjectSandbox(Func<Task<Sandbox>> open, ClusterOptions opt
     private static async Task AwaitCustomTypesAsync(ApiClient client, CancellationToken cancellationToken)
     {
         var custom = new CustomTypes();
-        await new ObjectList(client, ApiTypes.Definitions).SelectAsync(
+        await client.ListAsync(
+            ApiTypes.Definitions,
             definition =>
             {
                 if (definition.ListAt("spec", "versions").Any(version => version.IsTrueAt("served")))

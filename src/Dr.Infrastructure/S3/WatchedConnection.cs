@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Net.Sockets;
+using Dr.Stores;
 
 namespace Dr.Infrastructure.S3;
 
@@ -8,7 +9,7 @@ namespace Dr.Infrastructure.S3;
 /// Progress is measured in the kernel, as bytes that the peer acknowledged. Bytes written to the socket are not a good measure:
 /// it buffers megabytes, which on a slow link take longer to send than any sensible timeout.
 /// </remarks>
-internal sealed class WatchedConnection : Stream
+internal sealed class WatchedConnection : ForwardReadStream
 {
     private const int TcpLevel = 6;
     private const int TcpInfoOption = 11;
@@ -32,19 +33,7 @@ internal sealed class WatchedConnection : Stream
         _timer = clock.CreateTimer(_ => Inspect(), null, timeout / 4, timeout / 4);
     }
 
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
     public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
@@ -85,26 +74,13 @@ internal sealed class WatchedConnection : Stream
         }
     }
 
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
     public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
     public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public override void Flush() { }
-
-    // why: the SDK drains what is left of an answer without await
-    public override int Read(byte[] buffer, int offset, int count) =>
-        ReadAsync(buffer.AsMemory(offset, count), CancellationToken.None).AsTask().GetAwaiter().GetResult();
-
     public override void Write(byte[] buffer, int offset, int count) =>
         WriteAsync(buffer.AsMemory(offset, count), CancellationToken.None).AsTask().GetAwaiter().GetResult();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

@@ -125,19 +125,9 @@ public abstract record RestoreSource
         /// <summary>For a temporary point: why it may differ from the source at that moment.</summary>
         public IReadOnlyList<Finding> SandboxFindings { get; init; } = [];
 
-        /// <summary>Writes the plain bytes of an artifact. They are verified only when this returns.</summary>
-        /// <exception cref="IntegrityException">The bytes are not those that were captured.</exception>
-        public async Task CopyAsync(ArtifactName name, Stream output, CancellationToken cancellationToken)
-        {
-            await Reader.OpenArtifactAsync(
-                Point,
-                await Reader.ReadContentsAsync(Point, cancellationToken),
-                name,
-                (plain, stop) => plain.CopyToAsync(output, 1 << 20, stop),
-                cancellationToken
-            );
-            await output.FlushAsync(cancellationToken);
-        }
+        /// <inheritdoc cref="PointReader.CopyAsync"/>
+        public Task CopyAsync(ArtifactName name, Stream output, CancellationToken cancellationToken) =>
+            Reader.CopyAsync(Point, name, output, cancellationToken);
 
         public override async Task<IReadOnlyList<DrillReport>> ReadDrillsAsync(
             TimeProvider clock,

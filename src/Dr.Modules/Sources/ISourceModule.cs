@@ -32,7 +32,7 @@ public interface ISourceModule
     IChangeLog? Changes => null;
 
     /// <summary>Reads its section of one cluster in dr.yaml; null if there is none.</summary>
-    IConfiguredSource? Configure(YamlSection cluster);
+    IConfiguredSource? Configure(YamlSection cluster) => null;
 
     /// <summary>Adds its sections of the inventory file. The hosts have been read.</summary>
     Inventory ReadInventory(YamlSection root, Inventory inventory);
@@ -115,7 +115,7 @@ public interface ISourceModule
     IPartBrowser? Browse(RestoreSource.FromPoint source, string scratch) => null;
 
     /// <summary>What a restore shows about this source of the point; null if it was not restored.</summary>
-    SourceVerdict? Evaluate(Manifest manifest, RestorePlan plan, RestoreReport report);
+    SourceVerdict? Evaluate(Manifest manifest, RestorePlan plan, RestoreReport report) => null;
 
     /// <summary>Its section of a plan, for the user's confirmation; null if the plan has none.</summary>
     PlanLines? Describe(RestorePlan plan) => null;

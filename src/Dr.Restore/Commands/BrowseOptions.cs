@@ -75,7 +75,7 @@ internal sealed class BrowseOptions
         CancellationToken cancellationToken
     )
     {
-        var modules = SourceModules.Of(invocation.ProgramEnvironment);
+        var modules = invocation.Modules();
         var sandbox = Points.SandboxOf(invocation, invocation.Value(_cluster));
         // Tables are replayed only by a server. Without one, a listing of everything has those of the point.
         var hasServer = sandbox.FindMissingProgram(RestoreParts.MySql) is null;

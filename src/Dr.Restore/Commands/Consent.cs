@@ -26,7 +26,7 @@ internal sealed class Consent
         invocation.Value(_yes)
             ? Task.CompletedTask
             : invocation.ConfirmAsync(
-                console => PlanText.WriteConsequences(console, plan, SourceModules.Of(invocation.ProgramEnvironment)),
+                console => PlanText.WriteConsequences(console, plan, invocation.Modules()),
                 $"{plan.Inventory.Cluster}",
                 cancellationToken
             );

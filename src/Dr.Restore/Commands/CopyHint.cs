@@ -35,7 +35,7 @@ internal static class CopyHint
         {
             if (await FindAsync(invocation, cancellationToken) is { } hint)
             {
-                throw new DrException(failure.Code, failure.Message, $"{hint}. Otherwise {failure.Hint}", failure);
+                throw failure.WithHint($"{hint}. Otherwise {failure.Hint}");
             }
 
             throw;

@@ -54,7 +54,7 @@ internal sealed class DrillCommand : DrCommand
     {
         var configuration = invocation.ReadConfiguration();
         var inventory = invocation.PathOf(_inventory) is { } file
-            ? InventoryFile.Read(file, SourceModules.Of(invocation.ProgramEnvironment))
+            ? InventoryFile.Read(file, invocation.Modules())
             : null;
         Acceptance.RequireKnownHosts(invocation.Value(_accept) ?? [], inventory?.Hosts ?? []);
         var cluster = configuration.Cluster(invocation.Value(_cluster) ?? inventory?.Cluster.ToString());
@@ -66,9 +66,7 @@ internal sealed class DrillCommand : DrCommand
         );
         var source = await run.FindAsync(
             invocation.Required(_point),
-            inventory is null
-                ? SourceModules.PartsOf(invocation.ProgramEnvironment).Names
-                : SourceModules.PartsOf(invocation.ProgramEnvironment).NeededBy(inventory, []),
+            inventory is null ? invocation.Parts().Names : invocation.Parts().NeededBy(inventory, []),
             cancellationToken
         );
         if (source.Choice is { } choice)
@@ -103,14 +101,14 @@ internal sealed class DrillCommand : DrCommand
     )
     {
         _consent.EnsurePossible(invocation);
-        using var composition = new RestoreComposition(invocation);
-        var plan = await invocation.WithProgressAsync(progress =>
-            composition
-                .Restoring(progress, RestoreKind.Rehearsal, invocation.Value(_accept))
-                .PlanAsync(inventory, source, [], cancellationToken)
-        );
+        using var composition = new RestoreComposition(invocation)
+        {
+            Kind = RestoreKind.Rehearsal,
+            Accepted = invocation.Value(_accept) ?? [],
+        };
+        var plan = await composition.PlanAsync(inventory, source, [], cancellationToken);
         await _consent.AskAsync(invocation, plan, cancellationToken);
-        return new RehearsalDrill(plan, scratch, progress => composition.Restoring(progress));
+        return new RehearsalDrill(plan, scratch, composition.Restoring);
     }
 
     private static string WritePage(string folder, HeldDrill held)

@@ -42,7 +42,7 @@ internal sealed class FetchCommand : DrCommand
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
         var points = Points.Of(invocation, invocation.Value(_cluster));
-        var modules = SourceModules.Of(invocation.ProgramEnvironment);
+        var modules = invocation.Modules();
         var source = await _moment.OpenAsync(
             invocation,
             points,

@@ -45,12 +45,7 @@ internal sealed class MomentOptions
         PointSandbox? sandbox,
         bool isPreview = false
     ) =>
-        new(
-            points,
-            SourceModules.Of(invocation.ProgramEnvironment),
-            BrowseOptions.ScratchOf(invocation),
-            invocation.Clock
-        )
+        new(points, invocation.Modules(), BrowseOptions.ScratchOf(invocation), invocation.Clock)
         {
             FindMissingProgram = sandbox is null ? null : sandbox.FindMissingProgram,
             DefersVerification = isPreview,
@@ -125,11 +120,7 @@ internal sealed class MomentOptions
         }
 
         foreach (
-            var decision in MomentDecisions.Of(
-                source,
-                [.. source.Holds.Intersect(parts ?? [])],
-                SourceModules.Of(invocation.ProgramEnvironment)
-            )
+            var decision in MomentDecisions.Of(source, [.. source.Holds.Intersect(parts ?? [])], invocation.Modules())
         )
         {
             invocation.ProgramEnvironment.Error.WriteLine($"{decision.What}: {decision.Value}; {decision.Why}");

@@ -48,7 +48,6 @@ internal sealed class OriginOptions
         RestoreComposition composition,
         Inventory inventory,
         IReadOnlyList<string> only,
-        RestoreKind kind,
         CancellationToken cancellationToken
     )
     {
@@ -62,7 +61,7 @@ internal sealed class OriginOptions
         }
 
         // In place, a snapshot file may come from a survivor's disk, so it is compared with the store too.
-        return source is RestoreSource.FromFile file && (kind.StopsOldCluster || file.Old is not null)
+        return source is RestoreSource.FromFile file && (composition.Kind.StopsOldCluster || file.Old is not null)
             ? file with
             {
                 Stored = await composition.FindStoredRevisionsAsync(
@@ -102,14 +101,14 @@ internal sealed class OriginOptions
                 file,
                 invocation.Value(_cluster),
                 inventory.Cluster,
-                SourceModules.PartsOf(invocation.ProgramEnvironment).NeededBy(inventory, only),
+                invocation.Parts().NeededBy(inventory, only),
                 moment is null
                     ? null
                     : (choice, _) =>
                         choice.ChooseAsync(
                             point!,
                             moment,
-                            SourceModules.PartsOf(invocation.ProgramEnvironment).NeededBy(inventory, only),
+                            invocation.Parts().NeededBy(inventory, only),
                             cancellationToken
                         ),
                 cancellationToken

@@ -54,19 +54,17 @@ internal sealed class PlanCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var (inventory, only) = _scope.Apply(
-            invocation,
-            InventoryFile.Read(invocation.PathOf(_inventory)!, SourceModules.Of(invocation.ProgramEnvironment))
-        );
-        var kind = RestoreKind.Of(invocation.Value(_inPlace), invocation.Value(_rehearsal));
-        using var composition = new RestoreComposition(invocation) { IsPreview = true };
+        using var composition = new RestoreComposition(invocation)
+        {
+            Kind = RestoreKind.Of(invocation.Value(_inPlace), invocation.Value(_rehearsal)),
+            IsPreview = true,
+        };
+        var (inventory, only) = _scope.Apply(invocation, composition.ReadInventory(_inventory));
         var source = invocation.Value(_replace) is { Count: > 0 } members
             ? _origin.Replacing(invocation, members)
-            : await _origin.ReadAsync(invocation, composition, inventory, only, kind, cancellationToken);
-        var plan = await invocation.WithProgressAsync(progress =>
-            composition.Restoring(progress, kind).PlanAsync(inventory, source, only, cancellationToken)
-        );
-        invocation.Write(plan, console => Show(console, plan, composition.Modules, invocation.Value(_diagram)));
+            : await _origin.ReadAsync(invocation, composition, inventory, only, cancellationToken);
+        var plan = await composition.PlanAsync(inventory, source, only, cancellationToken);
+        invocation.Write(plan, console => Show(console, plan, invocation.Modules(), invocation.Value(_diagram)));
         return null;
     }
 

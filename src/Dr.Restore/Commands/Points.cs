@@ -33,7 +33,7 @@ internal static class Points
         new(
             points,
             await invocation.WaitForAsync(points.Reader.Description, points.ListAsync(cancellationToken)),
-            SourceModules.Of(invocation.ProgramEnvironment),
+            invocation.Modules(),
             invocation.ReadConfiguration().State,
             invocation.Clock
         );

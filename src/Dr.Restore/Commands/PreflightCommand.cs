@@ -52,27 +52,26 @@ internal sealed class PreflightCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var inventory = InventoryFile.Read(
-            invocation.PathOf(_inventory)!,
-            SourceModules.Of(invocation.ProgramEnvironment)
-        );
-        Acceptance.RequireKnownHosts(invocation.Value(_accept) ?? [], inventory.Hosts);
-        var kind = RestoreKind.Of(invocation.Value(_inPlace), invocation.Value(_rehearsal));
-        using var composition = new RestoreComposition(invocation);
+        using var composition = new RestoreComposition(invocation)
+        {
+            Kind = RestoreKind.Of(invocation.Value(_inPlace), invocation.Value(_rehearsal)),
+            Accepted = invocation.Value(_accept) ?? [],
+        };
+        var inventory = composition.ReadInventory(_inventory);
         var source = invocation.Value(_point) is { } point
             ? await composition.SourceAsync(
                 point,
                 null,
                 invocation.Value(_cluster),
                 inventory.Cluster,
-                SourceModules.PartsOf(invocation.ProgramEnvironment).NeededBy(inventory, invocation.Value(_only) ?? []),
+                invocation.Parts().NeededBy(inventory, invocation.Value(_only) ?? []),
                 atMoment: null,
                 cancellationToken
             )
             : null;
         var report = await invocation.WithProgressAsync(progress =>
             composition
-                .Restoring(progress, kind, invocation.Value(_accept))
+                .Restoring(progress)
                 .PreflightAsync(inventory, source, invocation.Value(_only) ?? [], cancellationToken)
         );
         invocation.Write(report, console => PreflightText.Write(console, report));

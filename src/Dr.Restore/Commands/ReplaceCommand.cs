@@ -44,22 +44,14 @@ internal sealed class ReplaceCommand : DrCommand
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
         _consent.EnsurePossible(invocation);
-        var inventory = InventoryFile.Read(
-            invocation.PathOf(_inventory)!,
-            SourceModules.Of(invocation.ProgramEnvironment)
-        );
-        Acceptance.RequireKnownHosts(invocation.Value(_accept) ?? [], inventory.Hosts);
-        using var composition = new RestoreComposition(invocation);
+        using var composition = new RestoreComposition(invocation)
+        {
+            Kind = RestoreKind.Of(invocation.Value(_inPlace), rehearsal: false),
+            Accepted = invocation.Value(_accept) ?? [],
+        };
+        var inventory = composition.ReadInventory(_inventory);
         var source = new RestoreSource.FromMembers(invocation.Required(_members));
-        var plan = await invocation.WithProgressAsync(progress =>
-            composition
-                .Restoring(
-                    progress,
-                    RestoreKind.Of(invocation.Value(_inPlace), rehearsal: false),
-                    invocation.Value(_accept)
-                )
-                .PlanAsync(inventory, source, [], cancellationToken)
-        );
+        var plan = await composition.PlanAsync(inventory, source, [], cancellationToken);
         await _consent.AskAsync(invocation, plan, cancellationToken);
         return await composition.RestoreAsync(restoring => restoring.RunAsync(plan, source, cancellationToken));
     }

@@ -28,7 +28,7 @@ internal static class RescueSupport
                 && await FindHintAsync(invocation, configuration, failure, cancellationToken) is { } hint
             )
             {
-                throw new DrException(failure.Code, failure.Message, $"{failure.Hint}; {hint}", failure);
+                throw failure.WithHint($"{failure.Hint}; {hint}");
             }
 
             throw;

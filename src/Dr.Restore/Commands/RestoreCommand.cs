@@ -149,26 +149,24 @@ internal sealed class RestoreCommand : DrCommand
                 ? await Points.HistoryOfAsync(invocation, points, cancellationToken)
                 : null;
         var request = await ReadRequestAsync(invocation, cluster, items, history, cancellationToken);
-        using var composition = new RestoreComposition(invocation);
+        using var composition = new RestoreComposition(invocation) { Kind = RestoreKind.Items };
         // A request that cannot work is refused before the store is searched.
-        request.ToInventory(cluster.Name, composition.Modules);
+        request.ToInventory(cluster.Name, invocation.Modules());
         (request, var source) = await new RequestResolution(invocation, composition, cluster, history)
         {
             From = invocation.Value(_from),
             Moment = moment,
             BeforeDeletion = invocation.Value(_beforeDeletion),
         }.ResolveAsync(request, cancellationToken);
-        var inventory = request.ToInventory(cluster.Name, composition.Modules);
+        var inventory = request.ToInventory(cluster.Name, invocation.Modules());
         // Without volumes in the point, the plan names the claims that get no files.
         var only = request
             .Parts.Where(part => source.Holds.Contains(part) || request.Items.Any(item => item.Part == part))
             .ToList();
-        var plan = await invocation.WithProgressAsync(progress =>
-            composition.Restoring(progress, RestoreKind.Items).PlanAsync(inventory, source, only, cancellationToken)
-        );
+        var plan = await composition.PlanAsync(inventory, source, only, cancellationToken);
         if (invocation.Value(_dryRun))
         {
-            invocation.Write(plan, console => PlanText.Write(console, plan, composition.Modules));
+            invocation.Write(plan, console => PlanText.Write(console, plan, invocation.Modules()));
             return null;
         }
 

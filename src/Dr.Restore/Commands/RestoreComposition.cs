@@ -1,3 +1,4 @@
+using System.CommandLine;
 using Dr.Application.Configuration;
 using Dr.Application.Continuous;
 using Dr.Application.InputFiles;
@@ -5,6 +6,7 @@ using Dr.Application.Recovery;
 using Dr.Errors;
 using Dr.History.Decoding;
 using Dr.Infrastructure.CommandLine;
+using Dr.Modules.Measurements;
 using Dr.Modules.Restores;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;
@@ -28,30 +30,42 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
     private readonly InputFile _input = new(() => Path.Combine(StateFolderPath(invocation), "unpacked"));
     private PointSandbox? _sandbox;
 
-    public IReadOnlyList<ISourceModule> Modules => SourceModules.Of(invocation.ProgramEnvironment);
-
     /// <summary>Whether a plan is only shown, and never run.</summary>
     public bool IsPreview { get; init; }
 
-    /// <param name="accepted">Preflight findings that must not block the restore.</param>
-    public ClusterRestore Restoring(
-        IProgress<RunEvent> progress,
-        RestoreKind? kind = null,
-        IReadOnlyList<string>? accepted = null
-    ) =>
+    public RestoreKind Kind { get; init; } = RestoreKind.Rebuild;
+
+    /// <summary>Preflight findings that must not block the restore.</summary>
+    public IReadOnlyList<string> Accepted { get; init; } = [];
+
+    public ClusterRestore Restoring(IProgress<RunEvent> progress) =>
         new(
-            new RestoreSetup(
-                Path.Combine(StateFolderPath(invocation), "runs"),
-                invocation.Clock,
-                invocation.ProgramEnvironment.Random,
-                progress
-            )
+            new RestoreSetup(RunsFolder, invocation.Clock, invocation.ProgramEnvironment.Random, progress)
             {
-                Accepted = accepted ?? [],
-                Kind = kind ?? RestoreKind.Rebuild,
+                Accepted = Accepted,
+                Kind = Kind,
             },
-            Modules
+            invocation.Modules()
         );
+
+    /// <summary>Computes a plan, and shows the progress of that.</summary>
+    public Task<RestorePlan> PlanAsync(
+        Inventory inventory,
+        RestoreSource source,
+        IReadOnlyList<string> only,
+        CancellationToken cancellationToken
+    ) =>
+        invocation.WithProgressAsync(progress =>
+            Restoring(progress).PlanAsync(inventory, source, only, cancellationToken)
+        );
+
+    /// <exception cref="DrException">The file is wrong, or lacks a host that <c>--accept</c> names.</exception>
+    public Inventory ReadInventory(Option<string> file)
+    {
+        var inventory = InventoryFile.Read(invocation.PathOf(file)!, invocation.Modules());
+        Acceptance.RequireKnownHosts(Accepted, inventory.Hosts);
+        return inventory;
+    }
 
     /// <summary>Runs the restore, prints the report, and returns its outcome.</summary>
     public async Task<ErrorCode?> RestoreAsync(Func<ClusterRestore, Task<RestoreReport>> restore)
@@ -59,7 +73,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         var report = await _input.KeepDuringAsync(() =>
             invocation.WithProgressAsync(progress => restore(Restoring(progress)))
         );
-        invocation.Write(report, console => RestoreText.Write(console, report, Modules));
+        invocation.Write(report, console => RestoreText.Write(console, report, invocation.Modules()));
         return report.Outcome;
     }
 
@@ -68,6 +82,8 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
 
     /// <summary>Where snapshots of surviving members are kept.</summary>
     public string SurvivorsFolder => Path.Combine(StateFolderPath(invocation), "survivors");
+
+    private string RunsFolder => Path.Combine(StateFolderPath(invocation), "runs");
 
     /// <param name="point">The point as the user typed it; null if a file was given.</param>
     /// <param name="file">A file written by standard tools; null if a point was given.</param>
@@ -155,11 +171,8 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
             when (exception.Code == ErrorCode.NoSuchPoint && cluster is null && configuration.Clusters.Count > 1)
         {
             // A resume knows the target cluster, but not which cluster the point came from.
-            throw new DrException(
-                exception.Code,
-                exception.Message,
-                $"{exception.Hint}; if the point belongs to another cluster, select it with --cluster NAME",
-                exception
+            throw exception.WithHint(
+                $"{exception.Hint}; if the point belongs to another cluster, select it with --cluster NAME"
             );
         }
     }

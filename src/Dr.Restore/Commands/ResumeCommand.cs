@@ -47,13 +47,9 @@ internal sealed class ResumeCommand : DrCommand
         var run = RunId.Parse(invocation.Required(_run));
         return await composition.RestoreAsync(async restoring =>
         {
-            if (invocation.PathOf(_inventory) is { } inventory)
+            if (invocation.Value(_inventory) is not null)
             {
-                await restoring.TakeOverAsync(
-                    run,
-                    InventoryFile.Read(inventory, SourceModules.Of(invocation.ProgramEnvironment)),
-                    cancellationToken
-                );
+                await restoring.TakeOverAsync(run, composition.ReadInventory(_inventory), cancellationToken);
             }
 
             var plan = restoring.Find(run);

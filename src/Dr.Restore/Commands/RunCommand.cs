@@ -70,19 +70,14 @@ internal sealed class RunCommand : DrCommand
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
         _consent.EnsurePossible(invocation);
-        var (inventory, only) = _scope.Apply(
-            invocation,
-            InventoryFile.Read(invocation.PathOf(_inventory)!, SourceModules.Of(invocation.ProgramEnvironment))
-        );
-        Acceptance.RequireKnownHosts(invocation.Value(_accept) ?? [], inventory.Hosts);
-        var kind = RestoreKind.Of(invocation.Value(_inPlace), invocation.Value(_rehearsal));
-        using var composition = new RestoreComposition(invocation);
-        var source = await _origin.ReadAsync(invocation, composition, inventory, only, kind, cancellationToken);
-        var plan = await invocation.WithProgressAsync(progress =>
-            composition
-                .Restoring(progress, kind, invocation.Value(_accept))
-                .PlanAsync(inventory, source, only, cancellationToken)
-        );
+        using var composition = new RestoreComposition(invocation)
+        {
+            Kind = RestoreKind.Of(invocation.Value(_inPlace), invocation.Value(_rehearsal)),
+            Accepted = invocation.Value(_accept) ?? [],
+        };
+        var (inventory, only) = _scope.Apply(invocation, composition.ReadInventory(_inventory));
+        var source = await _origin.ReadAsync(invocation, composition, inventory, only, cancellationToken);
+        var plan = await composition.PlanAsync(inventory, source, only, cancellationToken);
         await _consent.AskAsync(invocation, plan, cancellationToken);
         return await composition.RestoreAsync(restoring => restoring.RunAsync(plan, source, cancellationToken));
     }

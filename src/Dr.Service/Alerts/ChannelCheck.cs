@@ -58,9 +58,7 @@ internal sealed class ChannelCheck(DrConfiguration configuration, ProgramEnviron
         catch (DrException exception)
         {
             _items.Add(new CheckItem(Name, name, true, "does not work: see the findings", "", null));
-            _findings.Add(
-                new Finding(Severity.Warning, Codes.Alerts.ChannelFailing, name, exception.Message, exception.Hint)
-            );
+            _findings.Add(Finding.Of(Severity.Warning, Codes.Alerts.ChannelFailing, name, exception));
         }
     }
 

@@ -141,7 +141,7 @@ internal sealed class CopyCommand : DrCommand
         }
         catch (DrException failure) when (!cancellationToken.IsCancellationRequested)
         {
-            var finding = new Finding(Severity.Warning, Codes.Copy.Failed, to.StoreName, failure.Message, failure.Hint);
+            var finding = Finding.Of(Severity.Warning, Codes.Copy.Failed, to.StoreName, failure);
             report = report.Add(new CopyReport { Findings = [finding] });
             return (CopiedStore.Of(to.StoreName, report, composition.Points.Newest), failure);
         }

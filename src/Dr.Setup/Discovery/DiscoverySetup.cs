@@ -61,7 +61,7 @@ public sealed class DiscoverySetup(
         await (service?.CheckAsync(cancellationToken) ?? Task.CompletedTask);
         RefuseExisting();
         using var api = await ApiClient.ConnectAsync(
-            new ClusterConnectionOptions { Kubeconfig = kubeconfig },
+            new() { Kubeconfig = kubeconfig },
             environment.Clock,
             cancellationToken
         );

@@ -129,15 +129,8 @@ public static class KeyHistory
 
     private static (ReadOnlyMemory<byte> Bytes, ulong Number) Field(ReadOnlyMemory<byte> message, int number)
     {
-        for (var fields = new ProtobufScan(message.Span); fields.MoveNext(); )
-        {
-            if (fields.Field == number)
-            {
-                return (message.Slice(fields.Start, fields.Bytes.Length), fields.Number);
-            }
-        }
-
-        return default;
+        var field = ProtobufScan.At(message.Span, number);
+        return (message.Slice(field.Start, field.Bytes.Length), field.Number);
     }
 }
 

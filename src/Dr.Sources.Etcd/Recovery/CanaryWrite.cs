@@ -45,9 +45,7 @@ internal sealed class CanaryWrite(RestorePlan plan, IReadOnlyList<RestoredMember
         }
         catch (DrException exception)
         {
-            findings.Add(
-                new Finding(Severity.Critical, Codes.Etcd.CanaryFailed, "etcd", exception.Message, exception.Hint)
-            );
+            findings.Add(Finding.Of(Severity.Critical, Codes.Etcd.CanaryFailed, "etcd", exception));
         }
     }
 

@@ -131,7 +131,7 @@ internal sealed record HostSurvey(EtcdMemberEntry Member, string Machine)
         {
             lock (failures)
             {
-                failures.Add(new Finding(Severity.Critical, code, host.Name, exception.Message, exception.Hint));
+                failures.Add(Finding.Of(Severity.Critical, code, host.Name, exception));
             }
 
             return default;

@@ -10,8 +10,6 @@ internal sealed class InspectAction : IStepAction
 {
     public string Name => EtcdSteps.Inspect;
 
-    public bool RerunOnResume => false;
-
     public bool IsPreparation => true;
 
     public Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

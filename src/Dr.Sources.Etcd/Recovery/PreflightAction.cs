@@ -11,8 +11,6 @@ internal sealed class PreflightAction(HostSet hosts, EtcdPreflight preflight, Ti
 {
     public string Name => EtcdSteps.Preflight;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var plan = context.Plan;

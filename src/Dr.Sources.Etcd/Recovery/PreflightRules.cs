@@ -225,13 +225,7 @@ internal static class PreflightRules
         }
         catch (DrException exception)
         {
-            return new Finding(
-                Severity.Critical,
-                Codes.Etcd.QuotaTooSmall,
-                "inventory",
-                exception.Message,
-                exception.Hint
-            );
+            return Finding.Of(Severity.Critical, Codes.Etcd.QuotaTooSmall, "inventory", exception);
         }
     }
 }

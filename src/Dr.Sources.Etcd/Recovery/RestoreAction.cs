@@ -18,8 +18,6 @@ internal sealed class RestoreAction(HostSet hosts, StageAction stage) : IStepAct
 
     public string Name => EtcdSteps.Restore;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var member = context.Plan.Inventory.RequiredEtcd.MemberOn(context.Step.Host!);

@@ -18,8 +18,6 @@ public sealed class StageAction(HostSet hosts, RestoreSource source) : IStepActi
 {
     public string Name => EtcdSteps.Stage;
 
-    public bool RerunOnResume => false;
-
     public bool IsPreparation => true;
 
     /// <summary>

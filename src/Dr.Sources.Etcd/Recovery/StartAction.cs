@@ -42,13 +42,7 @@ internal sealed class StartAction(HostSet hosts, TimeProvider clock) : IStepActi
         {
             return StepOutcome.Of(
                 "not started",
-                new Finding(
-                    Severity.Critical,
-                    Codes.Etcd.MemberNotStarted,
-                    member.Name,
-                    exception.Message,
-                    exception.Hint
-                )
+                Finding.Of(Severity.Critical, Codes.Etcd.MemberNotStarted, member.Name, exception)
             );
         }
     }

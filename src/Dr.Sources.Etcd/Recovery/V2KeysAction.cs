@@ -16,8 +16,6 @@ internal sealed class V2KeysAction(HostSet hosts, RestoreSetup setup, RestoreSou
 
     public string Name => EtcdSteps.V2Keys;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         if (!context.Plan.RequiredEtcd.ServesV2)

@@ -20,15 +20,8 @@ public static class V2KeysSource
         }
 
         var (point, reader) = (RestoreSource.FromPoint)source;
-        var contents = await reader.ReadContentsAsync(point, cancellationToken);
         using var plain = new MemoryStream();
-        await reader.OpenArtifactAsync(
-            point,
-            contents,
-            V2KeysArtifact.TheName,
-            (opened, stop) => opened.CopyToAsync(plain, stop),
-            cancellationToken
-        );
+        await reader.CopyAsync(point, V2KeysArtifact.TheName, plain, cancellationToken);
         return V2Tree.Parse(plain.ToArray(), $"{V2KeysArtifact.TheName} of {point.Id}");
     }
 }

@@ -11,8 +11,6 @@ internal sealed class MemberFenceAction(HostSet hosts) : IStepAction
 {
     public string Name => MemberSteps.Fence;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var plan = context.Plan;

@@ -46,8 +46,6 @@ internal sealed class MemberPreflightAction(HostSet hosts, MemberPreflight prefl
 {
     public string Name => MemberSteps.Preflight;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var (plan, replaced) = (context.Plan, context.Plan.RequiredMember.Members);

@@ -11,8 +11,6 @@ internal sealed class RemoveAction(TimeProvider clock) : IStepAction
 {
     public string Name => MemberSteps.Remove;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var member = context.Plan.RequiredMember.On(context.Step.Host!);
@@ -36,8 +34,6 @@ internal sealed class RemoveAction(TimeProvider clock) : IStepAction
 internal sealed class AddAction(TimeProvider clock) : IStepAction
 {
     public string Name => MemberSteps.Add;
-
-    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -17,6 +17,20 @@ public ref struct ProtobufScan(ReadOnlySpan<byte> message)
     /// <summary>The value of a varint field; 0 for any other.</summary>
     public ulong Number { get; private set; }
 
+    /// <summary>A scan that stands on the first field with that number; it is empty if there is none.</summary>
+    public static ProtobufScan At(ReadOnlySpan<byte> message, int number)
+    {
+        for (var fields = new ProtobufScan(message); fields.MoveNext(); )
+        {
+            if (fields.Field == number)
+            {
+                return fields;
+            }
+        }
+
+        return default;
+    }
+
     public bool MoveNext()
     {
         if (_rest.IsEmpty)

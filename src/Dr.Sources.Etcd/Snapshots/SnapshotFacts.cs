@@ -20,12 +20,6 @@ public sealed record SnapshotFacts
     /// <summary>Keys that exist at <see cref="Revision"/>: what a count over the whole keyspace answers.</summary>
     public required long LiveKeys { get; init; }
 
-    /// <summary>
-    /// Live keys below <c>/registry/</c> by the segments that name their type: <c>pods</c>, <c>services/specs</c>,
-    /// <c>apps.example.org/widgets</c>. Types without live keys are left out.
-    /// </summary>
-    public required IReadOnlyDictionary<string, long> LiveKeysByType { get; init; }
-
     /// <summary>The raft log entry that the file reflects.</summary>
     public required ulong ConsistentIndex { get; init; }
 
@@ -39,10 +33,6 @@ public sealed record SnapshotFacts
 
     /// <summary>A restored cluster asks for the source's user names and passwords or certificates.</summary>
     public required bool AuthEnabled { get; init; }
-
-    public required long Users { get; init; }
-
-    public required long Roles { get; init; }
 
     public required long Leases { get; init; }
 

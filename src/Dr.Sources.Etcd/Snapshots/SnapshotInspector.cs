@@ -36,14 +36,11 @@ public static class SnapshotInspector
                 + file.Buckets.Where(bucket => bucket != KeyBucket.Name)
                     .Sum(bucket => Count(file, bucket, cancellationToken)),
             LiveKeys = keys.LiveKeys,
-            LiveKeysByType = keys.ByType,
             ConsistentIndex = Number(file, "consistent_index") ?? 0,
             Term = Number(file, "term"),
             Members = members,
             Alarms = alarms,
             AuthEnabled = Value(file, "auth", "authEnabled") is [1],
-            Users = Count(file, "authUsers", cancellationToken),
-            Roles = Count(file, "authRoles", cancellationToken),
             Leases = Count(file, "lease", cancellationToken),
             ClusterVersion =
                 Text(Value(file, "cluster", "clusterVersion")) is { } agreed && agreed != Undecided ? agreed : null,

@@ -53,13 +53,7 @@ internal sealed class KeySurvey(
         }
         catch (DrException exception) when (exception.Code != ErrorCode.Cancelled)
         {
-            var failure = new Finding(
-                Severity.Critical,
-                Codes.Keys.NotCollected,
-                bundle.Name,
-                exception.Message,
-                exception.Hint
-            );
+            var failure = Finding.Of(Severity.Critical, Codes.Keys.NotCollected, bundle.Name, exception);
             return new CollectedBundle(bundle, [], [], failure);
         }
     }

@@ -8,8 +8,6 @@ internal sealed class OpenAction(OpenedBundles bundles) : IStepAction
 {
     public string Name => KeysSteps.Open;
 
-    public bool RerunOnResume => false;
-
     public bool IsPreparation => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

@@ -24,12 +24,7 @@ internal static class AdministratorLogin
         ClientCredentials credentials,
         TimeProvider clock,
         CancellationToken cancellationToken
-    ) =>
-        ApiClient.ConnectAsync(
-            new ClusterConnectionOptions { Direct = (server.Url, credentials) },
-            clock,
-            cancellationToken
-        );
+    ) => ApiClient.ConnectAsync(new() { Direct = (server.Url, credentials) }, clock, cancellationToken);
 
     /// <summary>Without the cluster's authority: uses the credentials on the first control plane that answers.</summary>
     public static async Task<ApiClient> ConnectAsync(

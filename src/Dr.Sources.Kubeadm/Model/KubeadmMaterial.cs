@@ -78,14 +78,7 @@ public sealed record KubeadmMaterial(KubeadmCluster Cluster, ControlPlaneFiles F
     )
     {
         using var plain = new MemoryStream();
-        var contents = await reader.ReadContentsAsync(point, cancellationToken);
-        await reader.OpenArtifactAsync(
-            point,
-            contents,
-            name,
-            (source, stop) => source.CopyToAsync(plain, stop),
-            cancellationToken
-        );
+        await reader.CopyAsync(point, name, plain, cancellationToken);
         return plain.ToArray();
     }
 }

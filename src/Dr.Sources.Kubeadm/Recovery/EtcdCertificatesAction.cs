@@ -22,8 +22,6 @@ internal sealed class EtcdCertificatesAction(KubeadmSession session) : IStepActi
 
     public string Name => KubeadmSteps.EtcdCertificates;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var (etcd, entry) = (session.Inventory.RequiredEtcd, session.Inventory.Host(context.Step.Host!));

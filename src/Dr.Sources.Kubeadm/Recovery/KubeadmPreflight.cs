@@ -2,6 +2,7 @@ using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Modules.Measurements;
+using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Kubeadm.Planning;
@@ -15,12 +16,9 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
     // The version skew policy of Kubernetes: a kubelet may be three minor versions behind the API server, and never ahead.
     private const int KubeletSkew = 3;
 
-    public RestoreKind Kind { get; init; } = RestoreKind.Rebuild;
+    public required RestoreSetup Setup { get; init; }
 
     public bool RestoresSnapshot { get; init; }
-
-    /// <summary>See <see cref="Acceptance"/>.</summary>
-    public IReadOnlyList<string> Accepted { get; init; } = [];
 
     public async Task<(IReadOnlyList<Finding> Findings, JoinedHosts Joined)> RunAsync(
         IReadOnlyList<HostEntry> nodes,
@@ -32,7 +30,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
         return (
             Acceptance.Apply(
                 [.. results.SelectMany(result => result.Findings), .. MissingTool(), .. FirewallBypass()],
-                Accepted
+                Setup.Accepted
             ),
             new JoinedHosts([.. surveys.Where(host => host.Survey?.IsJoined == true).Select(host => host.Name)])
             {
@@ -54,7 +52,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
             return (
                 [
                     .. Programs(host, survey),
-                    .. Kind.IsIsolated ? Isolation(host, survey) : [],
+                    .. Setup.Kind.IsIsolated ? Isolation(host, survey) : [],
                     .. session is null ? [] : Fit(host, survey, session.Material, session.Configuration.NodeOf(host)),
                     .. session is null ? [] : Endpoint(host, survey, session),
                 ],
@@ -85,7 +83,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
             );
         }
 
-        if (survey.IsJoined && KubeadmSteps.IsControlPlane(host) && !Kind.StopsOldCluster)
+        if (survey.IsJoined && KubeadmSteps.IsControlPlane(host) && !Setup.Kind.StopsOldCluster)
         {
             yield return Refusal(
                 Codes.Kubeadm.NodeInUse,
@@ -163,7 +161,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
     {
         var foreign = survey.EndpointAddresses.Except(inventory.Hosts.Select(host => host.Address)).ToList();
         // why: the kubelets of a rehearsal have valid certificates, and would register with the real cluster
-        var wrong = Kind.IsIsolated
+        var wrong = Setup.Kind.IsIsolated
             ? foreign
             : [.. foreign.Where(address => opened.Material.Cluster.Nodes.Any(node => node.Address == address))];
         if (survey.EndpointAddresses.Count == 0 || wrong.Count > 0)
@@ -197,7 +195,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
         // `inventory` lists the real workers as survivors if the real control plane is down. --in-place must not take them.
         var isReal =
             !survey.IsInRehearsal && session?.Material.Cluster.Nodes.Any(node => node.Address == host.Address) == true;
-        if (survey.IsJoined && !KubeadmSteps.IsControlPlane(host) && (!Kind.StopsOldCluster || isReal))
+        if (survey.IsJoined && !KubeadmSteps.IsControlPlane(host) && (!Setup.Kind.StopsOldCluster || isReal))
         {
             yield return Refusal(
                 Codes.Kubeadm.NodeInUse,
@@ -210,7 +208,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
 
     // Cilium can route with eBPF, and Multus attaches pods to the machine's network directly.
     private IEnumerable<Finding> FirewallBypass() =>
-        from workload in Kind.IsIsolated ? session?.Material.Cluster.ReadyWorkloads ?? [] : []
+        from workload in Setup.Kind.IsIsolated ? session?.Material.Cluster.ReadyWorkloads ?? [] : []
         where
             workload.Split('/') is ["DaemonSet", _, var name]
             && (name == "cilium" || name.Contains("multus", StringComparison.Ordinal))

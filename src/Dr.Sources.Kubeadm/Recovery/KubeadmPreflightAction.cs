@@ -9,13 +9,11 @@ using Dr.Sources.Kubeadm.Planning;
 namespace Dr.Sources.Kubeadm.Recovery;
 
 /// <summary>Refuses machines that cannot become nodes, and records which ones already are.</summary>
-internal sealed class KubeadmPreflightAction(KubeadmSession session) : IStepAction
+internal sealed class KubeadmPreflightAction(KubeadmSession session, RestoreSetup setup) : IStepAction
 {
     private static readonly TimeSpan s_apiTimeout = TimeSpan.FromSeconds(5);
 
     public string Name => KubeadmSteps.Preflight;
-
-    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
@@ -23,8 +21,7 @@ internal sealed class KubeadmPreflightAction(KubeadmSession session) : IStepActi
         await HostClaim.RefuseOthersAsync(session.Hosts, plan, cancellationToken);
         var preflight = new KubeadmPreflight(session.Hosts, plan.Inventory, session)
         {
-            Accepted = plan.Accepted,
-            Kind = plan.Kind,
+            Setup = setup.For(plan),
             RestoresSnapshot = plan.Origin.Replaced is null,
         };
         var (findings, joined) = await preflight.RunAsync(KubeadmSteps.NodesOf(plan), cancellationToken);

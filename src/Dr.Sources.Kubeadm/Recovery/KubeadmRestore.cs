@@ -49,8 +49,7 @@ internal sealed class KubeadmRestore(RestoreSetup setup) : IRestorePart
         var nodes = KubeadmSteps.NodesOf(inventory).Where(host => replaced?.Contains(host.Name) != false);
         var preflight = new KubeadmPreflight(HostSet.Of(inventory, setup.Clock), inventory, _session)
         {
-            Accepted = setup.Accepted,
-            Kind = setup.Kind,
+            Setup = setup,
             RestoresSnapshot = replaced is null,
         };
         return new PreflightReport((await preflight.RunAsync([.. nodes], cancellationToken)).Findings);
@@ -61,7 +60,7 @@ internal sealed class KubeadmRestore(RestoreSetup setup) : IRestorePart
 
     public IReadOnlyList<IStepAction> Actions(RestorePlan plan, RestoreSource source) =>
         [
-            new KubeadmPreflightAction(Session),
+            new KubeadmPreflightAction(Session, setup),
             new ToolsAction(
                 Session,
                 source is RestoreSource.FromPoint point

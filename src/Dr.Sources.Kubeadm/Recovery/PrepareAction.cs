@@ -21,8 +21,6 @@ internal sealed class PrepareAction(KubeadmSession session) : IStepAction
 
     public string Name => KubeadmSteps.Prepare;
 
-    public bool RerunOnResume => false;
-
     /// <summary>Whether a captured file replaces the one that the machine has. Otherwise it is written only if the machine lacks it.</summary>
     /// <param name="wasJoined">Whether the machine is rolled back. It then gets its own configuration back, but keeps renewed certificates.</param>
     public static bool Replaces(NodeConfiguration node, BundleFile file, bool wasJoined) =>

@@ -19,8 +19,6 @@ internal sealed partial class ReconfigureAction(KubeadmSession session) : IStepA
 
     public string Name => KubeadmSteps.Reconfigure;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var changesEndpoint = session.Configuration.ChangesEndpoint;

@@ -8,8 +8,6 @@ internal sealed class StopControlPlaneAction(KubeadmSession session) : IStepActi
 {
     public string Name => KubeadmSteps.Stop;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var entry = session.Inventory.Host(context.Step.Host!);

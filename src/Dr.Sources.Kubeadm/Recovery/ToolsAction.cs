@@ -23,8 +23,6 @@ internal sealed class ToolsAction(KubeadmSession session, string etcdVersion) : 
 
     public string Name => KubeadmSteps.Tools;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var entry = session.Inventory.Host(context.Step.Host!);

@@ -23,13 +23,6 @@ public static class ExportRole
 
     /// <summary>YAML documents for <c>kubectl apply -f -</c>.</summary>
     /// <exception cref="ClusterException">The server cannot be queried.</exception>
-    public static Task<string> PrintAsync(
-        ClusterConnectionOptions connection,
-        TimeProvider clock,
-        CancellationToken cancellationToken
-    ) => PrintAsync(connection, [], clock, cancellationToken);
-
-    /// <inheritdoc cref="PrintAsync(ClusterConnectionOptions, TimeProvider, CancellationToken)"/>
     /// <param name="others">Types that other sources list with the same account.</param>
     public static async Task<string> PrintAsync(
         ClusterConnectionOptions connection,

@@ -54,9 +54,7 @@ internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInven
             .Where(item => item.Name.Type == ApiTypes.Services && (item.IsCopy || inventory.Kind.ExaminesTarget))
             .ToList();
         var live =
-            services.Count == 0
-                ? []
-                : await new ObjectList(client, ApiTypes.Services).SelectAsync(Allocation.Of, cancellationToken);
+            services.Count == 0 ? [] : await client.ListAsync(ApiTypes.Services, Allocation.Of, cancellationToken);
         plan = services.Aggregate(plan, (planned, service) => AddService(planned, service, live));
         foreach (var copy in objects.Where(item => item.IsCopy && isSameCluster))
         {

@@ -14,8 +14,6 @@ internal sealed class LoadAction(TargetCluster target, RestoreSource source) : I
 
     public string Name => ObjectsSteps.Load;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         using var client = await target.ConnectAsync(cancellationToken);

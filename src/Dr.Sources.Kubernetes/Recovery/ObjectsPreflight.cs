@@ -30,7 +30,7 @@ internal sealed class ObjectsPreflight(TargetCluster target)
         catch (ClusterException e)
         {
             var place = target.Inventory.Place;
-            var silent = new Finding(Severity.Critical, Codes.Objects.Unusable, place, e.Message, e.Hint);
+            var silent = Finding.Of(Severity.Critical, Codes.Objects.Unusable, place, e);
             return Report([silent], new MeasuredCluster(place, null));
         }
     }

@@ -8,8 +8,6 @@ internal sealed class PreflightAction(TargetCluster target) : IStepAction
 {
     public string Name => ObjectsSteps.Preflight;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var report = await new ObjectsPreflight(target).RunAsync(

@@ -14,7 +14,8 @@ internal sealed class QuotaCheck(ApiClient client)
             .Objects.Where(item => item.Name.Namespace is not null && !item.WasThere)
             .GroupBy(item => (item.Name.Namespace!, item.Name.Type.Name))
             .ToDictionary(group => group.Key, group => group.Count());
-        var evaluated = await new ObjectList(client, ApiTypes.Quotas).SelectAsync(
+        var evaluated = await client.ListAsync(
+            ApiTypes.Quotas,
             quota => Evaluate(quota, counts).ToList(),
             cancellationToken
         );

@@ -22,8 +22,6 @@ internal sealed class RehearseAction(TargetCluster target) : IStepAction
 
     public string Name => ObjectsSteps.Rehearse;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var mode = target.Inventory.Rehearse;

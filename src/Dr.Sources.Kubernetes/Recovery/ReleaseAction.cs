@@ -12,8 +12,6 @@ internal sealed class ReleaseAction(TargetCluster target) : IStepAction
 {
     public string Name => ObjectsSteps.Release;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         // why: a run that was killed after the last line of this step has nothing left to do

@@ -21,8 +21,6 @@ internal sealed class SecretsAction(TargetCluster target, RestoreSource source) 
 
     public string Name => ObjectsSteps.Secrets;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         using var client = await target.ConnectAsync(cancellationToken);

@@ -8,7 +8,8 @@ internal static class Spaces
 {
     public static async Task<IReadOnlySet<string>> ReadAsync(ApiClient client, CancellationToken cancellationToken)
     {
-        var names = await new ObjectList(client, ApiTypes.Namespaces).SelectAsync(
+        var names = await client.ListAsync(
+            ApiTypes.Namespaces,
             space => (string)space["metadata"]!["name"]!,
             cancellationToken
         );

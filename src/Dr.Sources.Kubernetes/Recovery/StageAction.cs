@@ -10,8 +10,6 @@ internal sealed class StageAction(TargetCluster target, RestoreSource source) : 
 {
     public string Name => ObjectsSteps.Stage;
 
-    public bool RerunOnResume => false;
-
     public bool IsPreparation => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

@@ -13,7 +13,7 @@ internal sealed class TargetCluster(ObjectsInventory inventory, TimeProvider clo
     /// <exception cref="ClusterException">It cannot be reached.</exception>
     public Task<ApiClient> ConnectAsync(CancellationToken cancellationToken) =>
         ApiClient.ConnectAsync(
-            new ClusterConnectionOptions { Kubeconfig = inventory.Kubeconfig, Context = inventory.Context },
+            new() { Kubeconfig = inventory.Kubeconfig, Context = inventory.Context },
             clock,
             cancellationToken
         );

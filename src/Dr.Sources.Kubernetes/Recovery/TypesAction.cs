@@ -15,8 +15,6 @@ internal sealed class TypesAction(TargetCluster target, TimeProvider clock) : IS
 
     public string Name => ObjectsSteps.Types;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         using var client = await target.ConnectAsync(cancellationToken);

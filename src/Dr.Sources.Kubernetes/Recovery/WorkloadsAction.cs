@@ -12,8 +12,6 @@ internal sealed class WorkloadsAction(TargetCluster target) : IStepAction
 {
     public string Name => ObjectsSteps.Workloads;
 
-    public bool RerunOnResume => false;
-
     public bool IsPreparation => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

@@ -1,19 +1,13 @@
 namespace Dr.Sources.Kubernetes.Trees;
 
 /// <summary>A pattern in which <c>*</c> matches any characters and everything else is literal.</summary>
-public sealed class Glob
+public sealed class Glob(string text)
 {
     public static readonly Glob Any = new("*");
 
-    private readonly string[] _parts;
+    private readonly string[] _parts = text.Split('*');
 
-    public Glob(string text)
-    {
-        Text = text;
-        _parts = text.Split('*');
-    }
-
-    public string Text { get; }
+    public string Text => text;
 
     internal bool IsLiteral => _parts.Length == 1;
 

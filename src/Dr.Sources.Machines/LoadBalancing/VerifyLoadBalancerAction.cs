@@ -19,8 +19,6 @@ internal sealed class VerifyLoadBalancerAction(HostSet hosts, TimeProvider clock
 
     public string Name => LoadBalancerPlanner.Verify;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var balancer = context.Plan.Inventory.RequiredLoadBalancer;

@@ -10,8 +10,6 @@ internal sealed class ServicesPreflightAction(HostSet hosts, KeyFacts? keys) : I
 {
     public string Name => ServicesSteps.Preflight;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var report = await ServicesPreflight.RunAsync(hosts, context.Plan.Inventory, keys, cancellationToken);

@@ -40,10 +40,6 @@ public readonly record struct TableDigest(long Rows, UInt128 Sum)
         return valid;
     }
 
-    /// <exception cref="FormatException">The text is not a table digest.</exception>
-    public static TableDigest Parse(string text) =>
-        TryParse(text, out var digest) ? digest : throw new FormatException($"'{text}' is not a table digest");
-
     public override string ToString() => $"{Rows}:{Sum:x32}";
 
     private sealed class Converter() : TextConverter<TableDigest>(TableDigest.TryParse);

@@ -18,8 +18,6 @@ internal sealed class ActivateAction(TargetServer server, IEventScript script) :
 {
     public string Name => MySqlSteps.Activate;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var damaged = context.Ended[MySqlSteps.Verify].Findings.Any(finding => finding.Severity == Severity.Critical);

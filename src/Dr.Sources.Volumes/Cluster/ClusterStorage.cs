@@ -35,16 +35,16 @@ public sealed record ClusterStorage(
         CancellationToken cancellationToken
     )
     {
-        var volumes = await new ObjectList(api, ApiTypes.Volumes).SelectAsync(volume => volume, cancellationToken);
+        var volumes = await api.ListAsync(ApiTypes.Volumes, volume => volume, cancellationToken);
         if (volumes.Count == 0 && !needsNodes)
         {
             return new ClusterStorage([], new Dictionary<string, JsonObject>(), []);
         }
 
-        var claims = (
-            await new ObjectList(api, ApiTypes.Claims).SelectAsync(claim => claim, cancellationToken)
-        ).ToLookup(claim => claim.TextAt("spec", "volumeName"));
-        var nodes = await new ObjectList(api, ApiTypes.Nodes).SelectAsync(node => node, cancellationToken);
+        var claims = (await api.ListAsync(ApiTypes.Claims, claim => claim, cancellationToken)).ToLookup(claim =>
+            claim.TextAt("spec", "volumeName")
+        );
+        var nodes = await api.ListAsync(ApiTypes.Nodes, node => node, cancellationToken);
         return new ClusterStorage(
             [.. volumes.Select(volume => Bind(volume, claims[volume.TextAt("metadata", "name")]))],
             nodes.ToDictionary(node => node.TextAt("metadata", "name")!),
@@ -70,12 +70,7 @@ public sealed record ClusterStorage(
     public static async Task<IReadOnlyList<ClusterPod>> ReadPodsAsync(
         ApiClient api,
         CancellationToken cancellationToken
-    ) =>
-        [
-            .. (
-                await new ObjectList(api, ApiTypes.Pods).SelectAsync(ClusterPod.Of, cancellationToken)
-            ).OfType<ClusterPod>(),
-        ];
+    ) => [.. (await api.ListAsync(ApiTypes.Pods, ClusterPod.Of, cancellationToken)).OfType<ClusterPod>()];
 
     /// <summary>The pods that use a claim now.</summary>
     /// <param name="only">The one pod to ask for, as <c>NAMESPACE/NAME</c>; null for all.</param>

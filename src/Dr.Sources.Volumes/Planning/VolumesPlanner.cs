@@ -97,7 +97,7 @@ internal static class VolumesPlanner
     }
 
     public static Finding Skip(VolumeSnapshot snapshot, DrException cause) =>
-        new(Severity.Warning, Codes.Volumes.NotRestored, snapshot.Name, cause.Message, cause.Hint);
+        Finding.Of(Severity.Warning, Codes.Volumes.NotRestored, snapshot.Name, cause);
 
     /// <summary>Whether the inventory asks for a volume.</summary>
     /// <param name="volume">The name of its PersistentVolume, if that is known.</param>

@@ -14,8 +14,6 @@ internal sealed class BlockAction(HostSet hosts, TargetApi api) : IStepAction
 {
     public string Name => VolumesSteps.Block;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         using var client = await api.ConnectAsync(cancellationToken);

@@ -95,12 +95,7 @@ internal sealed class ClaimFiles(VolumeTools tools, TargetApi api)
         }
         catch (HostException exception)
         {
-            throw new DrException(
-                exception.Code,
-                exception.Message,
-                $"{exception.Hint}; or add --no-files to restore the claims without their files",
-                exception
-            );
+            throw exception.WithHint($"{exception.Hint}; or add --no-files to restore the claims without their files");
         }
     }
 

@@ -34,9 +34,7 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
         }
         catch (DrException exception)
         {
-            return new PreflightReport([
-                new Finding(Severity.Critical, Codes.Volumes.NoRestic, "restic", exception.Message, exception.Hint),
-            ]);
+            return new PreflightReport([Finding.Of(Severity.Critical, Codes.Volumes.NoRestic, "restic", exception)]);
         }
     }
 

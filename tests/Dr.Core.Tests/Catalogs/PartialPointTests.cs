@@ -74,7 +74,8 @@ public sealed class PartialPointTests : IDisposable
         var forBoth = ChosenPoint.Select(text, listing, ["etcd", "mysql"]);
 
         Assert.Equal((partial.Id, null), (forEtcd.Point.Id, forEtcd.Note));
-        Assert.Equal((whole.Id, partial.Id), (forBoth.Point.Id, Assert.Single(forBoth.PassedOver).Id));
+        Assert.Equal(whole.Id, forBoth.Point.Id);
+        Assert.Contains($"{partial.Id}", forBoth.Note, StringComparison.Ordinal);
         Assert.Equal(partial.Id, ChosenPoint.Select($"{partial.Id}", listing, ["mysql"]).Point.Id);
     }
 

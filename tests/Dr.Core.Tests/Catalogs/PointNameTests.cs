@@ -129,7 +129,8 @@ public sealed class PointNameTests : IDisposable
         var listing = await _fixture.ListAsync();
 
         var chosen = ChosenPoint.Select(Day, listing, ["mysql"]);
-        Assert.Equal((whole.Id, partial.Id), (chosen.Point.Id, Assert.Single(chosen.PassedOver).Id));
+        Assert.Equal(whole.Id, chosen.Point.Id);
+        Assert.Contains($"{partial.Id}", chosen.Note, StringComparison.Ordinal);
         Assert.Equal(next.Id, ChosenPoint.Select("2026-11-23", listing, ["mysql"]).Point.Id);
     }
 

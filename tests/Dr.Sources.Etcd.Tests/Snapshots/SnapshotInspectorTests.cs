@@ -32,9 +32,6 @@ public sealed class SnapshotInspectorTests : IDisposable
         Assert.Equal(status.GetProperty("revision").GetInt64(), facts.Revision);
         Assert.Equal(status.GetProperty("totalKey").GetInt64(), facts.RecordsInAllBuckets);
         Assert.Equal(await server.Count("\0", "\0"), facts.LiveKeys);
-        Assert.Equal(await server.Count("/registry/pods/", "/registry/pods0"), facts.LiveKeysByType["pods"]);
-        Assert.Equal(50, facts.LiveKeysByType["apps.example.org/widgets"]);
-        Assert.Equal(facts.LiveKeys, facts.LiveKeysByType.Values.Sum());
         Assert.Equal(new Compaction(compacted, compacted), facts.Compaction);
         Assert.Equal(1, facts.Leases);
         Assert.True(facts.ConsistentIndex > 0);
@@ -95,7 +92,7 @@ public sealed class SnapshotInspectorTests : IDisposable
     [Theory]
     [InlineData("3.5.16")]
     [InlineData("3.4.23", Traits = [Tier.Name, Tier.Slow])]
-    public async Task Users_and_auth_are_reported_because_they_survive_a_restore(string version)
+    public async Task Authentication_is_reported_because_it_survives_a_restore(string version)
     {
         await using var server = await EtcdServer.Start(EtcdBinary.Of(version), _folder["source"]);
         await server.Ctl("user", "add", "root:secret");
@@ -107,7 +104,6 @@ public sealed class SnapshotInspectorTests : IDisposable
         var facts = SnapshotInspector.Inspect(_folder["file"]);
 
         Assert.True(facts.AuthEnabled);
-        Assert.Equal((1, 1), (facts.Users, facts.Roles));
     }
 
     [Theory]

@@ -43,7 +43,7 @@ public sealed class MovedCluster : IAsyncLifetime
         );
         await Waiting.UntilAsync("the pod of today has its claims", Waiting.WaitTimeout, HasClaimsAsync, stop);
         var admin = Clusters.Options(Server.Kubeconfig);
-        await Server.ApplyAsync(await ExportRole.PrintAsync(admin, TimeProvider.System, stop), stop);
+        await Server.ApplyAsync(await ExportRole.PrintAsync(admin, [], TimeProvider.System, stop), stop);
         Exporter = await Server.KubeconfigOfAccountAsync(ExportRole.Namespace, ExportRole.Name, stop);
     }
 

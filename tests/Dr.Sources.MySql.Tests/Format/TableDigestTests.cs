@@ -46,7 +46,8 @@ public sealed class TableDigestTests
     {
         var digest = Digest(Row("1", "a"), Row("2", "b"));
 
-        Assert.Equal(digest, TableDigest.Parse(digest.ToString()));
+        Assert.True(TableDigest.TryParse(digest.ToString(), out var parsed));
+        Assert.Equal(digest, parsed);
         Assert.StartsWith("2:", digest.ToString(), StringComparison.Ordinal);
         Assert.Equal("0:00000000000000000000000000000000", TableDigest.Empty.ToString());
     }

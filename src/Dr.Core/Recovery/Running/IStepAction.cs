@@ -10,7 +10,7 @@ public interface IStepAction
     /// Whether a resumed run repeats the step even if it had finished. True for cheap steps whose effect may not last, such as starting
     /// a process or claiming a host.
     /// </summary>
-    bool RerunOnResume { get; }
+    bool RerunOnResume => false;
 
     /// <summary>True if it only reads or writes temporary files. A run that fails before any other step begins releases its hosts.</summary>
     bool IsPreparation => false;

@@ -11,8 +11,6 @@ internal sealed class CodeAction(TargetServer server, PointScripts scripts) : IS
 {
     public string Name => MySqlSteps.Code;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var made = new List<string>();

@@ -9,8 +9,6 @@ internal sealed class IndexAction(TargetServer server, PointScripts scripts, Tim
 {
     public string Name => MySqlSteps.Indexes;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var all = await IndexScript.ReadAllAsync(context, server, scripts, clock, cancellationToken);

@@ -16,8 +16,6 @@ internal sealed class SchemaAction(TargetServer server, PointScripts scripts, Ti
 {
     public string Name => MySqlSteps.Schema;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var plan = context.Plan.RequiredMySql;

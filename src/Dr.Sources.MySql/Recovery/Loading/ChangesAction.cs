@@ -20,8 +20,6 @@ internal sealed class ChangesAction(TargetServer server, PointScripts scripts, C
 
     public string Name => MySqlSteps.Changes;
 
-    public bool RerunOnResume => false;
-
     /// <exception cref="DrException">The server cannot apply the captured server's binary log.</exception>
     public static void RefuseUnable(TargetState target, ServerFlavour captured)
     {

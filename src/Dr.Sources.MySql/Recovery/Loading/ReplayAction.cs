@@ -19,8 +19,6 @@ internal sealed class ReplayAction(TargetServer server, string path, TimeProvide
 {
     public string Name => MySqlSteps.Replay;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var plan = context.Plan.RequiredMySql;

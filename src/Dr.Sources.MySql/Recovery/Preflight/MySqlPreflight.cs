@@ -49,13 +49,7 @@ internal sealed class MySqlPreflight(MySqlInventory inventory, DatabaseFreeSpace
         }
         catch (DatabaseException exception)
         {
-            var silent = new Finding(
-                Severity.Critical,
-                Codes.Mysql.Unreachable,
-                inventory.Address,
-                exception.Message,
-                exception.Hint
-            );
+            var silent = Finding.Of(Severity.Critical, Codes.Mysql.Unreachable, inventory.Address, exception);
             var nothing = new Dictionary<string, int>();
             return Report([silent], new MeasuredServer(inventory.Address, null, null, null, null, nothing));
         }

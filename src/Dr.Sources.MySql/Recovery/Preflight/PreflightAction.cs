@@ -9,8 +9,6 @@ internal sealed class PreflightAction(MySqlPreflight preflight, RestoreSource so
 {
     public string Name => MySqlSteps.Preflight;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var report = await preflight.RunAsync(context.Plan.RequiredMySql.Source, source, cancellationToken);

@@ -16,8 +16,6 @@ internal sealed class CheckForeignKeysAction(TargetServer server) : IStepAction
 {
     public string Name => TablePlanner.CheckKeys;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var restored = context.Plan.RequiredMySql.Tables!.Select(table => (table.Target, table.Name)).ToHashSet();

@@ -19,8 +19,6 @@ internal sealed class StageTablesAction(TargetServer server, PointScripts script
 {
     public string Name => TablePlanner.Stage;
 
-    public bool RerunOnResume => false;
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var (plan, findings) = (context.Plan.RequiredMySql, new List<Finding>());

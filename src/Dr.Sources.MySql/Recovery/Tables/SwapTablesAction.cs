@@ -17,8 +17,6 @@ internal sealed class SwapTablesAction(TargetServer server, PointScripts scripts
 
     public string Name => TablePlanner.Swap;
 
-    public bool RerunOnResume => false;
-
     /// <summary>What the swap of this run has decided; null if it has not started, or an earlier release ran it.</summary>
     public static async Task<TableRelations?> ReadRelationsAsync(
         StepContext context,
