@@ -1,7 +1,6 @@
 using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
 using Dr.Json;
-using Dr.Manifests;
 using Dr.Modules.Restores;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;

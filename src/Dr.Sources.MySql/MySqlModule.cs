@@ -1,6 +1,5 @@
 using Dr.Errors;
 using Dr.Findings;
-using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
 using Dr.Json;
 using Dr.Manifests;

@@ -1,10 +1,8 @@
 using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Findings;
-using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
-using Dr.LiveCluster.Workloads;
 using Dr.Manifests;
 using Dr.Modules.Browsing;
 using Dr.Modules.Checks;

@@ -1,6 +1,7 @@
 using Dr.Capture;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
+using Dr.Modules.Browsing;
 using Dr.Modules.Checks;
 using Dr.Modules.Restores;
 using Dr.Modules.Sources;
@@ -10,7 +11,7 @@ using Dr.Testing.Points;
 
 namespace Dr.Architecture.Tests;
 
-/// <summary>A complete source in one file: it backs up one text file, and restores it to the path that the inventory names.</summary>
+/// <summary>A complete source in one file: it backs up one text file, which is its only item.</summary>
 internal sealed class NotesModule : ISourceModule
 {
     public const string Source = "notes";
@@ -27,6 +28,7 @@ internal sealed class NotesModule : ISourceModule
                 Excludes = [new("load-balancer", "notes need no load balancer")],
                 ProofPrograms = "editor",
                 UsesOneServer = true,
+                HasHistory = true,
                 Sizes = [new(Name, plan => plan.NotesSize, WriteAction.Id)],
             },
         ];
@@ -42,6 +44,26 @@ internal sealed class NotesModule : ISourceModule
             Notes = root.Section(Name, section => new NotesTarget(section.RequiredPath("file"))),
         };
 
+    public Inventory Target(ItemRequest request, Inventory inventory)
+    {
+        var original = request.Sources.OfType<NotesOptions>().Single().Path;
+        return inventory with { Notes = new NotesTarget(request.As is null ? original : $"{original}.{request.As}") };
+    }
+
+    public Inventory TakeOver(Inventory planned, Inventory here) =>
+        planned.Notes is null ? planned : planned with { Notes = here.Notes };
+
+    public Task<IReadOnlyList<RequiredProgram>> FindProgramsAsync(
+        ProgramSearch search,
+        CancellationToken cancellationToken
+    )
+    {
+        var path = search.Installed.Find(search.Context.Programs.FolderOf("editor"), "ed");
+        return Task.FromResult<IReadOnlyList<RequiredProgram>>([new("ed", "editing notes", path, "install ed")]);
+    }
+
+    public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) => new NotesBrowser(source);
+
     public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) => [new NotesRestore()];
 
     public Task<Inventory> PrepareProofAsync(
@@ -54,6 +76,9 @@ internal sealed class NotesModule : ISourceModule
         report.Notes is { } notes
             ? new SourceVerdict($"{notes.Bytes} bytes", notes.Bytes == (long)manifest.Sources[Name]!["bytes"]!)
             : null;
+
+    public PlanLines? Describe(RestorePlan plan) =>
+        plan.NotesSize is { } size ? new([("holds", $"{size} bytes of notes")]) : null;
 
     public IEnumerable<ReportLines> Describe(RestoreReport report) =>
         report.Notes is { } notes ? [new(Name, [("notes", $"{notes.Bytes} bytes written")])] : [];
@@ -70,6 +95,26 @@ internal sealed class NotesModule : ISourceModule
 
         public Task CheckAsync(SourceContext context, CheckList list, CancellationToken cancellationToken) =>
             list.CheckAsync(Name, Path, () => Task.FromResult($"{new FileInfo(Path).Length} bytes"));
+    }
+
+    private sealed class NotesBrowser(RestoreSource.FromPoint source) : IPartBrowser
+    {
+        private const string Item = "today";
+
+        public async Task<List<PointItem>> ListAsync(string prefix, bool withSizes, CancellationToken cancellationToken)
+        {
+            using var plain = new MemoryStream();
+            await source.CopyAsync(Artifact, plain, cancellationToken);
+            return prefix is "" or Item ? [new(Item, plain.Length, PointItem.FingerprintOf(plain.ToArray()))] : [];
+        }
+
+        public async Task<WrittenItem?> WriteAsync(string name, Stream output, CancellationToken cancellationToken)
+        {
+            await (name == Item ? source.CopyAsync(Artifact, output, cancellationToken) : Task.CompletedTask);
+            return name == Item ? new(IsSecret: false) : null;
+        }
+
+        public void Dispose() { }
     }
 
     private sealed class NotesRestore : IRestorePart
@@ -98,7 +143,10 @@ internal sealed class NotesModule : ISourceModule
                     [],
                     [
                         new RestoreStep(WriteAction.Id, "write the notes", [], "remove the file")
-                            .AfterBarriers(PlanBarrier.ServicesStopped)
+                        {
+                            Host = plan.Inventory.Hosts.FirstOrDefault()?.Name,
+                        }
+                            .AfterBarriers(PlanBarrier.Claimed, PlanBarrier.ServicesStopped)
                             .BeforeBarriers(PlanBarrier.Finished),
                     ]
                 )
@@ -128,14 +176,7 @@ internal sealed class NotesModule : ISourceModule
         public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
         {
             using var plain = new MemoryStream();
-            var contents = await source.Reader.ReadContentsAsync(source.Point, cancellationToken);
-            await source.Reader.OpenArtifactAsync(
-                source.Point,
-                contents,
-                Artifact,
-                (stream, stop) => stream.CopyToAsync(plain, stop),
-                cancellationToken
-            );
+            await source.CopyAsync(Artifact, plain, cancellationToken);
             await File.WriteAllBytesAsync(context.Plan.Inventory.Notes!.File, plain.ToArray(), cancellationToken);
             return StepOutcome.With("written", new NotesObservation(plain.Length), []);
         }

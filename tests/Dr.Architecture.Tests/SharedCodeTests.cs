@@ -34,6 +34,25 @@ public sealed partial class SharedCodeTests
         Assert.All(s_exceptions, exception => Assert.Contains(named, name => name.StartsWith(exception.Path)));
     }
 
+    [Fact]
+    public void Few_files_of_the_application_import_a_source() =>
+        Assert.InRange(Naming("Dr.Sources.", "src/Dr.Application").Count, 1, 15);
+
+    [Fact]
+    public void Only_the_binding_of_a_store_knows_its_kind() =>
+        Assert.Equal(
+            ["StoreOptions.cs"],
+            Naming("Dr.Infrastructure.S3", "src").Except(Naming("", "src/Dr.Infrastructure/S3"))
+        );
+
+    private static List<string?> Naming(string text, string folder) =>
+        [
+            .. Solution
+                .SourceFiles(folder)
+                .Where(file => File.ReadAllText(file).Contains(text, StringComparison.Ordinal))
+                .Select(Path.GetFileName),
+        ];
+
     // "Keys", "objects" and "volumes" are also words of stores and disks, so only a part's name or the prefix of a type counts.
     [GeneratedRegex(
         @"(?i:etcd|mysql|mariadb|kubeadm|restic|loadbalancer)|RestoreParts\.|= ""(keys|objects|volumes)""|(class|record) (Restored)?(Keys|Objects|Volumes|Services)\w*"

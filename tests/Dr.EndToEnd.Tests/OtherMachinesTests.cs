@@ -1,5 +1,4 @@
 using Dr.EndToEnd.Tests.Kit;
-using Dr.Modules.Measurements;
 using Dr.Testing;
 using Dr.Testing.Servers;
 

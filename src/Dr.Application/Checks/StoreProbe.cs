@@ -1,5 +1,4 @@
 using Dr.Errors;
-using Dr.Infrastructure.S3;
 using Dr.Randomness;
 using Dr.Stores;
 

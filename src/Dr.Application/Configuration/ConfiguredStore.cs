@@ -1,6 +1,4 @@
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.FileSystem;
-using Dr.Infrastructure.S3;
 using Dr.Stores;
 
 namespace Dr.Application.Configuration;

@@ -1,7 +1,6 @@
 using Dr.Catalogs;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.S3;
 using Dr.Infrastructure.Wording;
 using Dr.Segments;
 using Dr.Stores;

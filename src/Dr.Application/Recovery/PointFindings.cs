@@ -1,5 +1,4 @@
 using Dr.Application.Configuration;
-using Dr.Capture;
 using Dr.Findings;
 using Dr.Manifests;
 using Dr.Modules.Restores;

@@ -1,7 +1,6 @@
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
-using Dr.Modules.Measurements;
 
 namespace Dr.Application.Recovery;
 

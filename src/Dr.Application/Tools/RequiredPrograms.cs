@@ -1,11 +1,8 @@
-using System.Text.RegularExpressions;
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Hosts;
 using Dr.Manifests;
-using Dr.Modules.Sandboxes;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Runs;

@@ -2,7 +2,6 @@ using Dr.Findings;
 using Dr.Manifests;
 using Dr.Proofs;
 using Dr.Stores;
-using Dr.Verification;
 
 namespace Dr.Catalogs;
 

@@ -1,5 +1,3 @@
-using Dr.Findings;
-
 namespace Dr.Manifests;
 
 /// <summary>The earlier point with which the next backup compares a source.</summary>

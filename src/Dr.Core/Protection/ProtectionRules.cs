@@ -1,5 +1,4 @@
 using System.Globalization;
-using Dr.Capture;
 using Dr.Catalogs;
 using Dr.Findings;
 using Dr.Manifests;

@@ -6,10 +6,8 @@ using Dr.Modules.Sandboxes;
 using Dr.Modules.Topology;
 using Dr.Randomness;
 using Dr.Recovery;
-using Dr.Sources.Etcd;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Etcd.Recovery;
-using Dr.Sources.Kubernetes;
 using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.EtcdObjects.Sandboxes;

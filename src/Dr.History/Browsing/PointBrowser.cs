@@ -7,7 +7,6 @@ using Dr.Modules.Browsing;
 using Dr.Modules.Restores;
 using Dr.Modules.Sources;
 using Dr.Runs;
-using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Recovery;
 
 namespace Dr.History.Browsing;

@@ -6,7 +6,6 @@ using Dr.Modules.Topology;
 using Dr.Sources.Etcd.Browsing;
 using Dr.Sources.Kubernetes.Browsing;
 using Dr.Sources.Kubernetes.Comparison;
-using Dr.Sources.Kubernetes.Model;
 
 namespace Dr.History.Changes;
 

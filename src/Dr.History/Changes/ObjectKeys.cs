@@ -2,7 +2,6 @@ using System.Text;
 using Dr.EtcdObjects.Comparison;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Etcd.Browsing;
-using Dr.Sources.Kubernetes.Model;
 
 namespace Dr.History.Changes;
 

@@ -1,6 +1,5 @@
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Kubernetes.Comparison;
-using Dr.Sources.Kubernetes.Model;
 
 namespace Dr.History.Undo;
 

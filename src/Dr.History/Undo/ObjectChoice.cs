@@ -1,5 +1,4 @@
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.History.Undo;

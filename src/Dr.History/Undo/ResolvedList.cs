@@ -1,9 +1,7 @@
-using Dr.EtcdObjects.Comparison;
 using Dr.History.Decoding;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Segments;
 using Dr.Sources.Kubernetes.Comparison;
-using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Planning;
 using Dr.Sources.Kubernetes.Selection;
 

@@ -5,7 +5,6 @@ using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Kubernetes.Comparison;
-using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.History.Undo;

@@ -1,4 +1,3 @@
-using Dr.EtcdObjects.Comparison;
 using Dr.History.Changes;
 using Dr.History.Decoding;
 using Dr.Infrastructure.KubernetesApi;

@@ -1,5 +1,4 @@
 using Dr.Infrastructure.Retrying;
-using Dr.Infrastructure.S3;
 using Dr.Infrastructure.Yaml;
 
 namespace Dr.Infrastructure.S3;

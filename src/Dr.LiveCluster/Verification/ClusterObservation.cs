@@ -1,4 +1,3 @@
-using Dr.Modules.Topology;
 using Dr.Recovery;
 
 namespace Dr.LiveCluster.Verification;

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Json;
 using Dr.LiveCluster.Rebuild;
 using Dr.LiveCluster.Workloads;
 using Dr.Recovery;

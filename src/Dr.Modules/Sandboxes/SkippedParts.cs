@@ -1,7 +1,6 @@
 using Dr.Findings;
 using Dr.Manifests;
 using Dr.Modules.Restores;
-using Dr.Proofs;
 
 namespace Dr.Modules.Sandboxes;
 

@@ -2,7 +2,6 @@ using System.CommandLine;
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
-using Dr.Modules.Measurements;
 using Dr.Recovery;
 using Dr.Restore.Views;
 

@@ -1,8 +1,6 @@
 using System.CommandLine;
-using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
-using Dr.Modules.Measurements;
 using Dr.Modules.Restores;
 using Dr.Recovery;
 

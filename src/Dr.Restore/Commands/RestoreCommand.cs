@@ -12,7 +12,6 @@ using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Restore.Views;
 using Dr.Segments;
-using Dr.Sources.Kubernetes.Model;
 
 namespace Dr.Restore.Commands;
 

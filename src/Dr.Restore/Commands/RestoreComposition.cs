@@ -8,7 +8,6 @@ using Dr.History.Decoding;
 using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Measurements;
 using Dr.Modules.Restores;
-using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Restore.Views;

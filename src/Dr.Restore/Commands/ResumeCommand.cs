@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Restores;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Threading.Channels;
-using Dr.Catalogs;
 using Dr.Findings;
 using Dr.Protection;
 using Dr.Runs;

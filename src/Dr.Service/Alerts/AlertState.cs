@@ -1,4 +1,3 @@
-using Dr.Capture;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Protection;

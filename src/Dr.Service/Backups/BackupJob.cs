@@ -1,5 +1,4 @@
 using Dr.Application.Configuration;
-using Dr.Capture;
 using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Findings;

@@ -1,8 +1,6 @@
-using Dr.Catalogs;
 using Dr.Copies;
 using Dr.Findings;
 using Dr.Infrastructure.Wording;
-using Dr.Locks;
 using Dr.Segments;
 
 namespace Dr.Service.Copying;

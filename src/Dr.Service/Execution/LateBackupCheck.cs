@@ -3,7 +3,6 @@ using Dr.Findings;
 using Dr.Infrastructure.Wording;
 using Dr.Protection;
 using Dr.Schedules;
-using Dr.Service.Alerts;
 using Dr.Service.Scheduling;
 using Dr.Service.Work;
 

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Dr.Application.Configuration;
 using Dr.Application.Continuous;
-using Dr.Application.Status;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;

@@ -3,7 +3,6 @@ using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Checks;
-using Dr.Service.Alerts;
 
 namespace Dr.Service.Hosting;
 

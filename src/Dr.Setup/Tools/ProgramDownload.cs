@@ -1,6 +1,5 @@
 using System.Buffers.Text;
 using System.Globalization;
-using Dr.Application.Tools;
 using Dr.Infrastructure.Hosts;
 using Dr.Modules.Sandboxes;
 using Dr.Modules.Topology;

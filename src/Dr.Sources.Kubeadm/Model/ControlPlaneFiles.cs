@@ -1,7 +1,6 @@
 using System.Globalization;
 using Dr.Errors;
 using Dr.Infrastructure.KeyMaterial;
-using Dr.LiveCluster.Nodes;
 using Dr.Randomness;
 
 namespace Dr.Sources.Kubeadm.Model;

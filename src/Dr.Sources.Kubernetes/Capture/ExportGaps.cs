@@ -1,6 +1,5 @@
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Sources.Kubernetes.Model;
 
 namespace Dr.Sources.Kubernetes.Capture;
 

@@ -1,6 +1,5 @@
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Topology;
-using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Selection;
 
 namespace Dr.Sources.Kubernetes.Comparison;

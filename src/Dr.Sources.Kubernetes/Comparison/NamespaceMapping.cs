@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Kubernetes.Leaks;
-using Dr.Sources.Kubernetes.Model;
 
 namespace Dr.Sources.Kubernetes.Comparison;
 

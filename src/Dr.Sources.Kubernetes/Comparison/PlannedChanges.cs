@@ -3,7 +3,6 @@ using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Sources.Kubernetes.Leaks;
-using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Order;
 using Dr.Sources.Kubernetes.Planning;
 

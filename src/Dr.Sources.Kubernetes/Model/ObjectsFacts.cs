@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Dr.Errors;
-using Dr.Findings;
 using Dr.Manifests;
 
 namespace Dr.Sources.Kubernetes.Model;

@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Kubernetes.Comparison;
-using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Planning;
 using Dr.Sources.Kubernetes.Trees;
 

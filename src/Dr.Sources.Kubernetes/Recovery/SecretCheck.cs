@@ -1,6 +1,5 @@
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Planning;
 using Dr.Sources.Kubernetes.Secrets;
 

@@ -5,7 +5,6 @@ using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
 using Dr.Recovery.Running;
 using Dr.Sources.Kubernetes.Comparison;
-using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.Sources.Kubernetes.Recovery;

@@ -1,5 +1,4 @@
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Sources.Kubernetes.Model;
 
 namespace Dr.Sources.Kubernetes.Recovery;
 

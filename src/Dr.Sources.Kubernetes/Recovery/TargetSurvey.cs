@@ -6,7 +6,6 @@ using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Restores;
 using Dr.Sources.Kubernetes.Capture;
 using Dr.Sources.Kubernetes.Comparison;
-using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Planning;
 using Dr.Sources.Kubernetes.Selection;
 

@@ -1,5 +1,4 @@
 using Dr.Infrastructure.Hosts;
-using Dr.Modules.Topology;
 using Dr.Sources.Machines.Planning;
 
 namespace Dr.Sources.Machines.Services;

@@ -5,7 +5,6 @@ using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Segments;
-using Dr.Sources.MySql.Binlog;
 using Dr.Sources.MySql.Planning;
 using Dr.Sources.MySql.Recovery.Definitions;
 using Dr.Sources.MySql.Recovery.Loading;

@@ -1,5 +1,4 @@
 using Dr.Findings;
-using Dr.LiveCluster.Workloads;
 using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Format;

@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
-using Dr.Json;
 using Dr.LiveCluster.Workloads;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Format;

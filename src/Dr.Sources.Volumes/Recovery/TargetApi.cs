@@ -1,13 +1,6 @@
-using System.Globalization;
-using System.Text;
-using System.Text.Json.Nodes;
 using Dr.Errors;
-using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Infrastructure.Yaml;
 using Dr.Modules.Restores;
-using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Planning;

@@ -3,7 +3,6 @@ using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Restores;
 using Dr.Recovery;
-using Dr.Sources.Volumes.Cluster;
 
 namespace Dr.Sources.Volumes.Recovery;
 

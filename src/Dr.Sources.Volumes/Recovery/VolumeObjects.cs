@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Json;
-using Dr.Sources.Volumes.Cluster;
 
 namespace Dr.Sources.Volumes.Recovery;
 

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.Hosts;
-using Dr.Modules.Topology;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;

@@ -1,5 +1,3 @@
-using Dr.Modules.Topology;
-
 namespace Dr.EndToEnd.Tests.Twins;
 
 /// <summary>A command that a user should not have run.</summary>

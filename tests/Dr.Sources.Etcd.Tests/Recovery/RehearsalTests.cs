@@ -1,5 +1,4 @@
 using Dr.Errors;
-using Dr.Modules.Measurements;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Opening;

@@ -1,5 +1,3 @@
-using Dr.Modules.Topology;
-
 namespace Dr.Testing.Servers;
 
 /// <summary>PostgreSQL as a plain process on a loopback address of its own, or in the network of the lab. Ready in about two seconds.</summary>
