@@ -5,7 +5,7 @@ using Dr.Recovery.Running;
 
 namespace Dr.LiveCluster.Rebuild;
 
-/// <summary>What a distribution tells the steps that follow the start of its API servers.</summary>
+/// <summary>What the steps after the start of the API servers need from a distribution.</summary>
 public interface IRebuiltCluster
 {
     HostSet Hosts { get; }

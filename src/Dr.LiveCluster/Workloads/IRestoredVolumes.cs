@@ -4,7 +4,7 @@ using Dr.Recovery.Running;
 
 namespace Dr.LiveCluster.Workloads;
 
-/// <summary>What the facts of any step may tell other parts about storage. They need not know which step that is.</summary>
+/// <summary>The facts about storage that any step may report to other parts. They need not know which step that is.</summary>
 public interface IRestoredVolumes
 {
     /// <summary>Names of PersistentVolumes.</summary>

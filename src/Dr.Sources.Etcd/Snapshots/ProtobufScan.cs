@@ -17,7 +17,7 @@ public ref struct ProtobufScan(ReadOnlySpan<byte> message)
     /// <summary>The value of a varint field; 0 for any other.</summary>
     public ulong Number { get; private set; }
 
-    /// <summary>A scan that stands on the first field with that number; it is empty if there is none.</summary>
+    /// <summary>A scan that is positioned at the first field with that number; it is empty if there is none.</summary>
     public static ProtobufScan At(ReadOnlySpan<byte> message, int number)
     {
         for (var fields = new ProtobufScan(message); fields.MoveNext(); )
