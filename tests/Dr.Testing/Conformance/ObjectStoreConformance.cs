@@ -171,7 +171,7 @@ public abstract class ObjectStoreConformance : ObjectReaderConformance
         var store = await StoreAsync();
         var contents = Enumerable.Range(0, writers).Select(writer => StoreExtensions.SomeBytes(size, writer)).ToList();
 
-        var won = await PutTogetherAsync(store, contents);
+        var won = await PutTogetherAsync(store, contents, store.Capabilities.HasFlag(needed));
 
         // why: a store without the capability checks before it writes, so several may win. One of them must be stored whole.
         var winners = contents.Where((_, writer) => won[writer]).ToList();
@@ -181,24 +181,25 @@ public abstract class ObjectStoreConformance : ObjectReaderConformance
         Assert.Contains(winners, content => content.SequenceEqual(stored));
     }
 
-    private async Task<bool[]> PutTogetherAsync(IObjectStore store, List<byte[]> contents)
+    private async Task<bool[]> PutTogetherAsync(IObjectStore store, List<byte[]> contents, bool isAtomic)
     {
         var meeting = new Meeting(contents.Count);
         return await Task.WhenAll(
             contents.Select(content =>
-                Task.Run(() => TryPutAsync(store, new MeetingStream(content, meeting)), Cancellation)
+                Task.Run(() => TryPutAsync(store, new MeetingStream(content, meeting), isAtomic), Cancellation)
             )
         );
     }
 
-    private async Task<bool> TryPutAsync(IObjectStore store, Stream content)
+    /// <param name="isAtomic">Otherwise a loser may get any error: Garage aborts its upload, and Ceph refuses to complete it.</param>
+    private async Task<bool> TryPutAsync(IObjectStore store, Stream content, bool isAtomic = true)
     {
         try
         {
             await store.PutAsync(Key("contested"), content, Cancellation);
             return true;
         }
-        catch (StoreException error) when (error.Kind == StoreErrorKind.AlreadyExists)
+        catch (StoreException error) when (error.Kind == StoreErrorKind.AlreadyExists || !isAtomic)
         {
             return false;
         }
