@@ -94,7 +94,7 @@ public sealed class KubernetesModule : ISourceModule
                     : null,
                 Existing = request.Overwrite ? ExistingMode.Replace : ExistingMode.Keep,
                 CronJobs = isCopy ? CronJobMode.Suspend : CronJobMode.Keep,
-                Volumes = VolumeMode.Keep,
+                Volumes = request.Refill ? VolumeMode.Fill : VolumeMode.Keep,
                 StorageClasses = request.StorageClasses,
             },
         };

@@ -58,9 +58,9 @@ public sealed partial class HostScriptTests
         "perl in SqliteCopy",
         "python3 in SqliteCopy",
         // any one names the pause image; otherwise the error asks for volumes.helperImage
-        "crictl in FillNodes",
-        "ctr in FillNodes",
-        "docker in FillNodes",
+        "crictl in PauseImage",
+        "ctr in PauseImage",
+        "docker in PauseImage",
         // only for `tools fetch`, whose error names it
         "gzip in ProgramDownload",
         // only on Dr's own machine, after discovery has logged in with ssh

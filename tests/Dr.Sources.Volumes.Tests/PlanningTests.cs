@@ -120,7 +120,7 @@ public sealed class PlanningTests
             ErrorCode.Usage,
             Assert
                 .Throws<DrException>(() =>
-                    VolumesPlanner.Choose(new() { Select = ["kind=ConfigMap"] }, [Snapshot("a", "old")])
+                    VolumeSelection.Choose(new() { Select = ["kind=ConfigMap"] }, [Snapshot("a", "old")])
                 )
                 .Code
         );

@@ -43,6 +43,9 @@ public sealed record PlanBarrier(string Name, string? Host = null)
     /// <summary>No pod can start on a volume whose storage is lost, so nodes may join.</summary>
     public static PlanBarrier LostVolumesBlocked { get; } = new("lost volumes blocked");
 
+    /// <summary>The claims that wait for their files exist, with their namespaces and the Secrets of their drivers.</summary>
+    public static PlanBarrier ClaimsHeld { get; } = new("claims held");
+
     /// <summary>The selected objects exist in a running cluster.</summary>
     public static PlanBarrier ObjectsWritten { get; } = new("objects written");
 

@@ -29,8 +29,11 @@ public static class ApiTypes
     public static readonly ResourceType ApiServices = Of("apiregistration.k8s.io", "APIService", false);
     public static readonly ResourceType DaemonSets = Of("apps", "DaemonSet", true);
     public static readonly ResourceType Deployments = Of("apps", "Deployment", true);
+    public static readonly ResourceType ReplicaSets = Of("apps", "ReplicaSet", true);
     public static readonly ResourceType StatefulSets = Of("apps", "StatefulSet", true);
     public static readonly ResourceType AccessReviews = Of("authorization.k8s.io", "SelfSubjectAccessReview", false);
+    public static readonly ResourceType CronJobs = Of("batch", "CronJob", true);
+    public static readonly ResourceType Jobs = Of("batch", "Job", true);
     public static readonly ResourceType SigningRequests = Of("certificates.k8s.io", "CertificateSigningRequest", false);
     public static readonly ResourceType Leases = Of("coordination.k8s.io", "Lease", true);
     public static readonly ResourceType EndpointSlices = Of("discovery.k8s.io", "EndpointSlice", true);

@@ -21,6 +21,28 @@ public sealed record TemporaryPod(ObjectName Name, string Container, string Imag
     /// <summary>A claim to mount; null for none.</summary>
     public string? Claim { get; init; }
 
+    /// <summary>Null to mount the claim for writing.</summary>
+    public bool? IsReadOnly { get; init; }
+
+    /// <summary>Its entry of <c>ownerReferences</c>; null for none.</summary>
+    public object? Owner { get; init; }
+
+    /// <summary>After this time the kubelet ends it, even if Dr was killed; null for never.</summary>
+    public TimeSpan? Deadline { get; init; }
+
+    /// <summary>Creates the pod, or with a dry run only tries that.</summary>
+    public Task CreateAsync(ApiClient api, ApiWrite how, CancellationToken cancellationToken)
+    {
+        var pod = new
+        {
+            ApiVersion = "v1",
+            Kind = "Pod",
+            Metadata = new { Name.Name, OwnerReferences = Owner is null ? null : new[] { Owner } },
+            Spec = Spec(),
+        };
+        return api.CreateAsync(Name.Type, Name.Namespace, DrJson.ToBytes(pod), how, cancellationToken);
+    }
+
     /// <summary>Creates the pod, and reads it until its state is final or the time is over. The caller deletes it.</summary>
     /// <returns>The last reading; null if it was deleted.</returns>
     public async Task<JsonObject?> RunAsync(
@@ -30,14 +52,7 @@ public sealed record TemporaryPod(ObjectName Name, string Container, string Imag
         CancellationToken cancellationToken
     )
     {
-        var pod = new
-        {
-            ApiVersion = "v1",
-            Kind = "Pod",
-            Metadata = new { Name.Name },
-            Spec = Spec(),
-        };
-        await api.CreateAsync(Name.Type, Name.Namespace, DrJson.ToBytes(pod), ApiWrite.Plain, cancellationToken);
+        await CreateAsync(api, ApiWrite.Plain, cancellationToken);
         return await poll.UntilAsync(
             () => api.FindAsync(Name, cancellationToken),
             found => found is null || isFinal(found),
@@ -65,6 +80,7 @@ public sealed record TemporaryPod(ObjectName Name, string Container, string Imag
             RestartPolicy = "Never",
             AutomountServiceAccountToken = false,
             TerminationGracePeriodSeconds = 1,
+            ActiveDeadlineSeconds = (long?)Deadline?.TotalSeconds,
             Tolerations,
             Affinity = new
             {
@@ -86,7 +102,7 @@ public sealed record TemporaryPod(ObjectName Name, string Container, string Imag
             },
             Volumes = Claim is null
                 ? null
-                : new[] { new { Name = "data", PersistentVolumeClaim = new { ClaimName = Claim } } },
+                : new[] { new { Name = "data", PersistentVolumeClaim = new { ClaimName = Claim, ReadOnly = IsReadOnly } } },
             Containers = new[] { ContainerSpec() },
         };
 

@@ -11,9 +11,6 @@ namespace Dr.Modules.Restores;
 /// <param name="Volume">Null if the cluster is to provision one.</param>
 public sealed record PlannedClaim(string Captured, string Name, ClaimBinding Binding, string? Volume)
 {
-    /// <summary>The annotation of a volume that a run has filled and reserved, and that no claim has used yet.</summary>
-    public const string ReservedBy = "dr-restore/reserved-by";
-
     /// <summary>Stands for the storage class of a volume that has none, wherever users name classes.</summary>
     public const string NoClass = "(none)";
 
@@ -32,6 +29,10 @@ public sealed record PlannedClaim(string Captured, string Name, ClaimBinding Bin
 
     /// <summary>Whether the plan has an item for its files.</summary>
     public bool HasFiles { get; init; }
+
+    /// <summary>Whether it is written as one of the <see cref="HeldClaims"/>, which the part that restores files binds.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsHeld { get; init; }
 
     /// <summary>The <c>spec</c> of a claim that asks for the same kind of volume. Known only while the plan is made.</summary>
     [JsonIgnore]
@@ -81,6 +82,9 @@ public enum ClaimBinding
 
     /// <summary>The cluster provisions a new volume.</summary>
     Provision,
+
+    /// <summary>The claim exists, and its storage is lost. It is created again, with a new volume.</summary>
+    Replace,
 }
 
 public static class PlannedClaims

@@ -16,6 +16,9 @@ public sealed record ItemRequest(ILookup<string, string> Names, IReadOnlyList<IC
 
     public bool Overwrite { get; init; }
 
+    /// <summary>The storage of the selected claims is lost, so each gets a new volume.</summary>
+    public bool Refill { get; init; }
+
     /// <summary>By storage class: the one that restored claims get instead.</summary>
     public IReadOnlyDictionary<string, string> StorageClasses { get; init; } = new Dictionary<string, string>();
 

@@ -49,6 +49,10 @@ internal sealed class RestoreCommand : DrCommand
         Description = "restore claims without the files of their volumes",
     };
 
+    private readonly Option<bool> _refill = new("--refill")
+    {
+        Description = "give the claims new volumes with the stored files, because their storage is lost; storageclass/NAME selects all claims of a class",
+    };
     private readonly Option<string[]> _storageClasses = new("--storage-class")
     {
         Description = "give the claims of a storage class new volumes of another; can be repeated",
@@ -100,6 +104,7 @@ internal sealed class RestoreCommand : DrCommand
                 _overwrite,
                 _as,
                 _noFiles,
+                _refill,
                 _storageClasses,
                 _wait,
                 _kubeconfig,
@@ -126,6 +131,7 @@ internal sealed class RestoreCommand : DrCommand
                 "put a Deployment back as it was ten minutes ago"
             ),
             new("dr-restore restore namespace/shop --as shop-copy", "restore a copy beside the original"),
+            new("dr-restore restore storageclass/longhorn --refill", "replace the lost volumes of a storage class"),
             new("dr-restore restore mysql:cattle.host --at 14:32", "restore a dropped table"),
         ];
 
@@ -184,6 +190,11 @@ internal sealed class RestoreCommand : DrCommand
             );
         }
 
+        if (invocation.Value(_refill) && invocation.Value(_noFiles))
+        {
+            throw new DrException(ErrorCode.Usage, "--refill cannot be used with --no-files", "remove one of them");
+        }
+
         if (invocation.Value(_password) is not null && invocation.Value(_user) is null)
         {
             throw new DrException(ErrorCode.Usage, "--db-password-file needs --db-user", "name the account too");
@@ -220,6 +231,7 @@ internal sealed class RestoreCommand : DrCommand
         {
             invocation.Note($"target: the context {target.Context} of {target.Kubeconfig}");
             items = [.. items.Select(item => _what.Complete(invocation, item, target.Namespace, history!.Types))];
+            items = invocation.Value(_refill) ? await ClassClaims.ExpandAsync(items, target, invocation.Clock, cancellationToken) : items;
         }
 
         var options = new ItemRequest(items.ToLookup(item => item.Part, item => item.Name), cluster.Sources)
@@ -227,6 +239,7 @@ internal sealed class RestoreCommand : DrCommand
             Target = target,
             As = invocation.Value(_as),
             Overwrite = invocation.Value(_overwrite),
+            Refill = invocation.Value(_refill),
             Wait = invocation.Value(_wait) ?? TimeSpan.FromMinutes(5),
             StorageClasses = TargetedRequest.ParseStorageClasses(invocation.Value(_storageClasses) ?? []),
             DatabaseAccount = invocation.Value(_user) is { } user ? (user, invocation.PathOf(_password)) : null,

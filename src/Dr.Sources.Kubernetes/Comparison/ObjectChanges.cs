@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Restores;
 using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.Sources.Kubernetes.Comparison;
@@ -8,13 +9,6 @@ namespace Dr.Sources.Kubernetes.Comparison;
 /// <summary>Adapts an object to the target cluster as the inventory specifies. Pure, and idempotent unless a mapping has a cycle.</summary>
 public sealed class ObjectChanges(ObjectsInventory inventory)
 {
-    /// <summary>With these on an unbound claim, a provisioner creates a volume at once, even if one is reserved for the claim.</summary>
-    public static readonly string[] ProvisionerAnnotations =
-    [
-        "volume.beta.kubernetes.io/storage-provisioner",
-        "volume.kubernetes.io/storage-provisioner",
-    ];
-
     /// <summary>Modifies the object in place and returns what was changed.</summary>
     /// <param name="content">As captured.</param>
     /// <param name="isLiving">The object already runs in the target, so it is not stopped.</param>
@@ -107,7 +101,7 @@ public sealed class ObjectChanges(ObjectsInventory inventory)
         var change = Class(spec) | ClassAnnotation(content);
         if (inventory.Volumes != VolumeMode.Keep && spec.Remove("volumeName"))
         {
-            content.ObjectAt("metadata")?.RemoveWithin("annotations", ProvisionerAnnotations);
+            content.ObjectAt("metadata")?.RemoveWithin("annotations", HeldClaims.ProvisionerAnnotations);
             change |= ObjectChange.Unbound;
         }
 

@@ -64,7 +64,7 @@ public sealed class PlannedChanges(
     {
         var (spec, space, name) = (volume.ObjectAt("spec")!, claim.Name.Split('/')[0], claim.Name.Split('/')[1]);
         volume["metadata"]!["name"] = claim.Volume;
-        volume.ObjectAt("metadata")!.RemoveWithin("annotations", PlannedClaim.ReservedBy);
+        volume.ObjectAt("metadata")!.RemoveWithin("annotations", HeldClaims.LentBy);
         spec["claimRef"] = new JsonObject
         {
             ["apiVersion"] = "v1",
@@ -96,7 +96,7 @@ public sealed class PlannedChanges(
         }
         else
         {
-            content.ObjectAt("metadata")!.RemoveWithin("annotations", ObjectChanges.ProvisionerAnnotations);
+            content.ObjectAt("metadata")!.RemoveWithin("annotations", HeldClaims.ProvisionerAnnotations);
         }
     }
 

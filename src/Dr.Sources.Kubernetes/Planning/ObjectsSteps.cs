@@ -1,5 +1,6 @@
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Restores;
 using Dr.Recovery;
 
 namespace Dr.Sources.Kubernetes.Planning;
@@ -12,6 +13,7 @@ public static class ObjectsSteps
     public const string Rehearse = "objects/rehearse";
     public const string Secrets = "objects/secrets";
     public const string Types = "objects/crds";
+    public const string Claims = "objects/claims";
     public const string Load = "objects/load";
     public const string Verify = "objects/verify";
     public const string Release = "objects/release";
@@ -31,13 +33,14 @@ public static class ObjectsSteps
         ReadOnly
     ).BeforeBarriers(PlanBarrier.Staged);
 
-    /// <param name="hasClaims">The files of claims must be in place before the claims and their pods are written.</param>
+    /// <param name="claims">Null unless their files must be in place before their pods are written.</param>
     internal static IReadOnlyList<RestoreStep> For(
         ObjectsInventory inventory,
         ObjectsRestorePlan plan,
-        bool hasClaims = false
+        IReadOnlyList<PlannedClaim>? claims = null
     )
     {
+        var (hasClaims, mayHold) = (claims is not null, claims?.Any(claim => claim.Binding != ClaimBinding.Exists) == true);
         var undo = $"delete the objects with field manager {FieldManager} (kubectl get -o yaml --show-managed-fields)";
         List<RestoreStep> looking =
         [
@@ -79,7 +82,8 @@ public static class ObjectsSteps
                     [secrets is [] ? Rehearse : Secrets],
                     undo
                 ).AfterBarriers(PlanBarrier.Claimed),
-                new RestoreStep(Load, "write the objects in dependency order", [Types], undo)
+                .. mayHold ? new[] { Holding(undo) } : [],
+                new RestoreStep(Load, "write the objects in dependency order", [mayHold ? Claims : Types], undo)
                     .AfterBarriers(hasClaims ? [PlanBarrier.StateRestored] : [])
                     .BeforeBarriers(PlanBarrier.ObjectsWritten),
                 new(Verify, "read every object back and compare it", [Load], ReadOnly),
@@ -92,6 +96,11 @@ public static class ObjectsSteps
                 .. inventory.Wait is { } limit ? new[] { Waiting(limit) } : [],
             ];
     }
+
+    private static RestoreStep Holding(string undo) =>
+        new RestoreStep(Claims, "write the claims that wait for their files", [Types], undo)
+            .AfterBarriers(PlanBarrier.Staged)
+            .BeforeBarriers(PlanBarrier.ClaimsHeld);
 
     // The hosts are released meanwhile, so an interrupted wait blocks no other run.
     private static RestoreStep Waiting(TimeSpan limit) =>

@@ -27,9 +27,21 @@ internal sealed class ClaimPlanner(
             Request = PlannedClaim.RequestOf(claim.Content!, inventory.StorageClasses),
             WasUnbound = original is null,
         };
-        if (await client.FindAsync(claim.Name, cancellationToken) is { } live)
+        var live = await client.FindAsync(claim.Name, cancellationToken);
+        if (live is not null)
         {
             TargetSurvey.RefuseTerminating(claim.Name, live);
+        }
+
+        // A claim that an earlier run has left held is planned like a missing one.
+        if (live is not null && !HeldClaims.IsHeld(live))
+        {
+            if (inventory is { Kind.ExaminesTarget: true, Volumes: VolumeMode.Fill })
+            {
+                var request = PlannedClaim.RequestOf(live, inventory.StorageClasses);
+                return planned with { Binding = ClaimBinding.Replace, Request = request };
+            }
+
             var bound = live.TextAt("spec", "volumeName");
             var volume = bound is null ? null : await FindVolumeAsync(client, bound, cancellationToken);
             return planned with
@@ -39,7 +51,7 @@ internal sealed class ClaimPlanner(
                 Content = volume,
                 Former =
                     original is not null && inventory.Kind.ExaminesTarget && isSameCluster && !claim.IsCopy
-                        ? await FindFormerAsync(original, volume, cancellationToken)
+                        ? await FindFormerAsync(original, live, volume, cancellationToken)
                         : null,
             };
         }
@@ -133,7 +145,7 @@ internal sealed class ClaimPlanner(
                     {
                         ["metadata"] = new JsonObject
                         {
-                            ["annotations"] = new JsonObject { [PlannedClaim.ReservedBy] = null },
+                            ["annotations"] = new JsonObject { [HeldClaims.LentBy] = null },
                         },
                         ["spec"] = new JsonObject { ["claimRef"] = reference },
                     },
@@ -146,6 +158,7 @@ internal sealed class ClaimPlanner(
     /// <param name="volume">The one that the claim has now.</param>
     private async Task<FormerVolume?> FindFormerAsync(
         string name,
+        JsonObject claim,
         JsonObject? volume,
         CancellationToken cancellationToken
     )
@@ -158,6 +171,7 @@ internal sealed class ClaimPlanner(
             ? former is null || StorageOf(former) == StorageOf(volume)
                 ? null
                 : new(name, IsRetained: false)
+            : claim.Annotation(HeldClaims.Refilled) is not null ? new(name, IsRetained: false)
             : await FindVolumeAsync(client, name, cancellationToken) is not null
                 ? new(name, IsRetained: true)
                 : new(name, former.TextAt("spec", "persistentVolumeReclaimPolicy") == "Retain");
@@ -201,7 +215,7 @@ internal sealed class ClaimPlanner(
     private static bool IsFreeFor(JsonObject volume, PlannedClaim claim)
     {
         var (name, owner) = (ObjectName.Of(ApiTypes.Volumes, volume), volume.At("spec", "claimRef"));
-        if (owner is not null && $"{owner.TextAt("namespace")}/{owner.TextAt("name")}" != claim.Name)
+        if (owner is not null && (volume.Annotation(HeldClaims.LentBy) ?? $"{owner.TextAt("namespace")}/{owner.TextAt("name")}") != claim.Name)
         {
             return false;
         }

@@ -163,9 +163,10 @@ internal static class ObjectItems
                 item.AtBest(ItemState.NotChecked, "the point has none of its files, so it keeps its own"),
             ],
             ClaimBinding.Exists => [],
+            ClaimBinding.Replace => [item.AtBest(ItemState.NotRestored, "the point has none of its files, so it keeps its volume")],
             ClaimBinding.Reattach when claim.HasSurvived =>
             [
-                RestoreItem.Kept(Part, item.Name, "it is bound to its surviving volume, with that volume's files"),
+                RestoreItem.Kept(Part, item.Name, "it is bound to its surviving PersistentVolume, whose files were not read"),
             ],
             ClaimBinding.Reattach =>
             [

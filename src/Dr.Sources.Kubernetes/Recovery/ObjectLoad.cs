@@ -21,6 +21,9 @@ internal sealed class ObjectLoad(ApiClient client, TypeMatch types, StagedObject
     /// <summary>Null unless the objects are etcd's.</summary>
     public StoredStatus? Status { get; init; }
 
+    /// <summary>Modifies each object before it is written; null for none.</summary>
+    public Action<JsonObject>? Adapt { get; set; }
+
     /// <param name="wave">The wave's name.</param>
     /// <param name="reported">Periodically receives the number of completed objects.</param>
     /// <exception cref="ClusterException">The connection to the server failed.</exception>
@@ -149,6 +152,7 @@ internal sealed class ObjectLoad(ApiClient client, TypeMatch types, StagedObject
         }
 
         _changes.Apply(one.Name, content, one.WasThere);
+        Adapt?.Invoke(content);
         if (
             Gates.Are(one.Name.Type)
             && await _gates.InspectAsync(one.Name, content, cancellationToken) is { } inspection

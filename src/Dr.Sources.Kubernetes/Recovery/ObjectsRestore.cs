@@ -69,6 +69,7 @@ internal sealed class ObjectsRestore(RestoreSetup setup) : IRestorePart
             new RehearseAction(target),
             new SecretsAction(target, source),
             new TypesAction(target, setup.Clock),
+            new HoldAction(target),
             new LoadAction(target, source),
             new VerifyAction(target, source),
             new ReleaseAction(target),

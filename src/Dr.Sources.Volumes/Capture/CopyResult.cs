@@ -42,6 +42,9 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
     /// <summary>The volume's directory, mount or node does not exist.</summary>
     public bool IsAbsent { get; init; }
 
+    /// <summary>It was not read, because no pod has written to it since its last snapshot.</summary>
+    public bool IsCurrent { get; init; }
+
     /// <summary>A restore has started to exchange the entries of this mount point, and has not finished.</summary>
     public bool IsHalfRestored { get; init; }
 
@@ -65,7 +68,7 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
                 ? earlier with
                 {
                     Name = Wanted.Volume.Name,
-                    IsStale = true,
+                    IsStale = !IsCurrent,
                     AddedBytes = 0,
                 }
                 : null

@@ -8,7 +8,7 @@ using Dr.Sources.Volumes.Format;
 namespace Dr.Sources.Volumes.Capture;
 
 /// <summary>Copies a volume once, through the mount of one of its pods. If that pod ends or its node is down, it takes another.</summary>
-internal sealed class MountedCopy(VolumeOptions options, SourceContext context, Func<string?, Task<VolumeCopy>> nodes)
+internal sealed class MountedCopy(VolumeOptions options, SourceContext context, VolumeSurvey survey, Func<string?, Task<VolumeCopy>> nodes)
 {
     private const int MaxPods = 3;
 
@@ -19,20 +19,20 @@ internal sealed class MountedCopy(VolumeOptions options, SourceContext context, 
 
     /// <summary>The pods that may have the volume mounted, the best first.</summary>
     public static IEnumerable<ClusterPod> InOrder(IEnumerable<ClusterPod> pods, VolumeSnapshot? earlier) =>
-        pods.Where(pod => pod is { Node: not null, IsEnding: false })
+        pods.Where(pod => pod is { Node: not null, IsEnding: false, IsHelper: false })
             .OrderBy(pod => !pod.IsRunning)
             .ThenBy(pod => pod.Node != earlier?.Node);
 
     public static SourceUnavailableException NoPod() =>
         new(
             "no pod has it mounted",
-            "keep a pod running that mounts it, or list it under volumes.acknowledgeUnprotected in dr.yaml"
+            "set volumes.readerKubeconfig in dr.yaml to an account that may start a pod in its namespace, or list it under volumes.acknowledgeUnprotected"
         );
 
     public static SourceUnavailableException Gone(string claim) =>
         new(
             "its claim no longer has a volume",
-            $"restore it with `dr-restore restore pvc/{claim} --overwrite`; if its files are not needed, run a backup with `--accept volumes:{claim}`"
+            $"restore it with `dr-restore restore pvc/{claim} --refill`; if its files are not needed, run a backup with `--accept volumes:{claim}`"
         );
 
     public static SourceUnavailableException NoMount(ClusterPod pod) =>
@@ -41,27 +41,56 @@ internal sealed class MountedCopy(VolumeOptions options, SourceContext context, 
             "read the events of that pod; if it runs, check volumes.addresses and volumes.kubeletDirectory in dr.yaml"
         );
 
-    /// <param name="surveyed">Its pods when the backup began, which may be hours ago.</param>
-    /// <exception cref="DrException">The time is over, the hook cannot run, or the API server does not answer.</exception>
-    public async Task<CopyResult> RunAsync(
-        WantedVolume wanted,
-        IReadOnlyList<ClusterPod> surveyed,
-        CancellationToken cancellationToken
-    )
-    {
-        var result = new CopyResult(wanted, null, NoPod()) { IsAbsent = true };
-        if (wanted.IsGone)
-        {
-            return result with { Problem = Gone(wanted.Volume.Name) };
-        }
+    /// <summary>Whether the last snapshot of a volume that no pod mounts still has its present state.</summary>
+    /// <param name="digest">From <see cref="ClaimWriters"/>.</param>
+    public static bool IsCurrent(WantedVolume wanted, string? digest) =>
+        digest is not null && wanted.Earlier is { IsStale: false, IsIncomplete: false } earlier && earlier.IdleDigest == digest;
 
-        if (wanted.Volume.Claim is not { } claim)
+    /// <exception cref="DrException">The time is over, the hook cannot run, or the API server does not answer.</exception>
+    public async Task<CopyResult> RunAsync(WantedVolume wanted, CancellationToken cancellationToken)
+    {
+        if (wanted.IsGone || wanted.Volume.Claim is not { } claim)
         {
-            return result;
+            return new(wanted, null, wanted.IsGone ? Gone(wanted.Volume.Name) : NoPod()) { IsAbsent = true };
         }
 
         using var api = await options.ConnectAsync(context, cancellationToken);
-        var (tried, poll) = (new List<ClusterPod>(), ForReplacement(surveyed.Any(pod => pod.IsRunning)));
+        var digest = await ClaimWriters.FindIdleDigestAsync(api, wanted.Volume, survey.Cluster.Claims.GetValueOrDefault(claim), cancellationToken);
+        var wasUsed = survey.Cluster.PodsOf(wanted.Volume).Any(pod => pod is { IsRunning: true, IsHelper: false });
+        var result = await ThroughUsersAsync(api, wanted, wasUsed, cancellationToken);
+        if (result.IsAbsent && !await HasUserAsync(api, claim, cancellationToken))
+        {
+            // A reader also finds what a pod has written that was started by hand.
+            await using (var reader = await ReaderPod.PrepareAsync(options, survey, wanted, cancellationToken))
+            {
+                if (reader is null)
+                {
+                    return IsCurrent(wanted, digest) && !wasUsed ? new(wanted, null, null) { IsCurrent = true } : result;
+                }
+
+                var pod = await reader.StartAsync(cancellationToken);
+                result = await CopyAsync(api, wanted with { Node = pod.Node, Hook = null, Pause = null }, pod, cancellationToken);
+            }
+
+            if (result.IsAbsent && await HasUserAsync(api, claim, cancellationToken))
+            {
+                result = await ThroughUsersAsync(api, wanted, isExpected: true, cancellationToken);
+            }
+        }
+
+        return result with { Fresh = result.Fresh is { } fresh ? fresh with { IdleDigest = digest } : null };
+    }
+
+    private static async Task<bool> HasUserAsync(ApiClient api, string claim, CancellationToken cancellationToken) =>
+        (await ClusterStorage.ReadUsersAsync(api, claim, null, cancellationToken)).Exists(pod =>
+            !pod.Name.Contains($"/{ClusterStorage.ReaderPrefix}", StringComparison.Ordinal)
+        );
+
+    /// <param name="isExpected">Whether to wait for a pod that runs.</param>
+    private async Task<CopyResult> ThroughUsersAsync(ApiClient api, WantedVolume wanted, bool isExpected, CancellationToken cancellationToken)
+    {
+        var (result, claim) = (new CopyResult(wanted, null, NoPod()) { IsAbsent = true }, wanted.Volume.Name);
+        var (tried, poll) = (new List<ClusterPod>(), ForReplacement(isExpected));
         while (tried.Count < MaxPods)
         {
             var isWaiting = !poll.IsOver;
@@ -94,8 +123,8 @@ internal sealed class MountedCopy(VolumeOptions options, SourceContext context, 
 
         return result;
 
-        Poll ForReplacement(bool isExpected) =>
-            new(context.Clock, isExpected ? s_replacement : TimeSpan.Zero, s_interval);
+        Poll ForReplacement(bool waits) =>
+            new(context.Clock, waits ? s_replacement : TimeSpan.Zero, s_interval);
     }
 
     private static async Task<bool> HasEndedAsync(
@@ -107,7 +136,9 @@ internal sealed class MountedCopy(VolumeOptions options, SourceContext context, 
     {
         try
         {
-            return !(await ClusterStorage.ReadUsersAsync(api, claim, pod.Name, cancellationToken)).Exists(found =>
+            // A reader gives way to a workload, which may need the volume on another node.
+            return (pod.IsHelper && await HasUserAsync(api, claim, cancellationToken))
+                || !(await ClusterStorage.ReadUsersAsync(api, claim, pod.Name, cancellationToken)).Exists(found =>
                 found.Uid == pod.Uid && !found.IsEnding
             );
         }

@@ -32,11 +32,7 @@ internal sealed class NodeCopies(
         try
         {
             return wanted.Volume.Path is null
-                ? await new MountedCopy(options, context, OnAsync).RunAsync(
-                    wanted,
-                    [.. survey.Cluster.PodsOf(wanted.Volume)],
-                    cancellationToken
-                )
+                ? await new MountedCopy(options, context, survey, OnAsync).RunAsync(wanted, cancellationToken)
                 : await (await OnAsync(wanted.Node)).RunAsync(wanted, null, cancellationToken);
         }
         catch (DrException exception) when (GroupCopy.IsExpected(exception))

@@ -51,13 +51,11 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
         {
             survey = await VolumeSurvey.ReadAsync(options, context, cancellationToken);
             list.Find(survey.Findings);
-            list.Find([
-                .. survey
-                    .Wanted.Where(item => item is { Node: null, Volume: { Claim: not null, Path: null } })
-                    .Select(item =>
-                        NotCopied(item, item.IsGone ? MountedCopy.Gone(item.Volume.Name) : MountedCopy.NoPod())
-                    ),
-            ]);
+            foreach (var item in survey.Wanted.Where(item => item is { Node: null, Volume: { Claim: not null, Path: null } }))
+            {
+                list.Find(await FindObstacleAsync(survey, item, cancellationToken) is { } obstacle ? [NotCopied(item, obstacle)] : []);
+            }
+
             return $"{survey.Wanted.Count} to copy, {survey.NotProtected} not protected, {survey.LeftOut.Count} left out";
         }
 
@@ -81,12 +79,35 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
         }
     }
 
+    /// <returns>Why a claim that no pod mounts cannot be copied; null if it can be, or need not be.</returns>
+    private async Task<DrException?> FindObstacleAsync(VolumeSurvey survey, WantedVolume wanted, CancellationToken cancellationToken)
+    {
+        if (wanted.IsGone)
+        {
+            return MountedCopy.Gone(wanted.Volume.Name);
+        }
+
+        try
+        {
+            await using var reader = await ReaderPod.PrepareAsync(options, survey, wanted, cancellationToken);
+            using var api = await options.ConnectAsync(context, cancellationToken);
+            var claim = survey.Cluster.Claims.GetValueOrDefault(wanted.Volume.Name);
+            return reader is not null || MountedCopy.IsCurrent(wanted, await ClaimWriters.FindIdleDigestAsync(api, wanted.Volume, claim, cancellationToken))
+                ? null
+                : MountedCopy.NoPod();
+        }
+        catch (DrException exception) when (GroupCopy.IsExpected(exception))
+        {
+            return exception;
+        }
+    }
+
     private static Finding NotCopied(WantedVolume wanted, DrException problem) =>
         new(
             Severity.Warning,
             Codes.Volumes.NotCaptured,
             wanted.Volume.Name,
-            $"cannot be copied: {problem.Message}",
+            $"cannot be copied: {problem.Message.Replace("\n", ": ", StringComparison.Ordinal)}",
             problem.Hint
         );
 

@@ -34,7 +34,10 @@ internal sealed record VolumeOptions(VolumeTools Tools) : IConfiguredSource
     /// <summary>Null to find it in each node's mount table.</summary>
     public string? KubeletDirectory { get; init; }
 
-    /// <summary>Of the pod that mounts a volume for a restore; null for the nodes' pause image.</summary>
+    /// <summary>The account that starts a pod for a claim which no pod mounts; null to start none.</summary>
+    public ClusterConnectionOptions? Reader { get; init; }
+
+    /// <summary>Of the pod that mounts a volume for Dr; null for the nodes' pause image.</summary>
     public string? HelperImage { get; init; }
 
     /// <summary>Empty for all volumes.</summary>
@@ -135,6 +138,7 @@ internal sealed record VolumeOptions(VolumeTools Tools) : IConfiguredSource
             CopyTimeout = section.Optional("timeout", Timeout, standard.CopyTimeout),
             CopiesAllTypes = section.Optional("types", YamlValues.OneOf("local", "all"), "local") == "all",
             KubeletDirectory = section.Optional<string?>("kubeletDirectory", YamlValues.AbsolutePath, null),
+            Reader = section.OptionalPath("readerKubeconfig") is { } reader ? new() { Kubeconfig = reader } : null,
             HelperImage = section.OptionalText("helperImage"),
             Include = section.List("include", VolumeSelector.Bind),
             Exclude = section.List("exclude", VolumeSelector.Bind),

@@ -154,6 +154,7 @@ internal sealed class VolumeSource(VolumeOptions options, SourceContext context)
         var (kind, text) = result switch
         {
             { IsUnused: true } => (RunEventKind.Ended, "not used yet"),
+            { IsCurrent: true } => (RunEventKind.Ended, "not used since its last snapshot"),
             { IsRemoved: true } => (RunEventKind.Ended, "released"),
             { Problem: null, Fresh: { } fresh } => (
                 RunEventKind.Ended,

@@ -33,17 +33,14 @@ internal sealed class VolumeSurvey
 
         // A claim that has lost its volume keeps its last snapshot, so that no prune removes its files.
         foreach (
-            var snapshot in earlier.Snapshots.IntersectBy(
-                [.. cluster.PendingClaims, .. cluster.LostClaims],
-                snapshot => snapshot.Name
-            )
+            var snapshot in earlier.Snapshots.Where(snapshot => cluster.LacksVolume(snapshot.Name))
         )
         {
             var gone = ClusterVolume.Gone(snapshot.Name, snapshot.Volume, snapshot.Uid, snapshot.StorageClass);
             if (
                 !options.Exclude.Concat(options.Acknowledged).Any(selector => selector.Matches(gone))
                 && !_accepted.Contains($"{options.Name}:{snapshot.Name}")
-                && cluster.Volumes.All(volume => volume.Uid != snapshot.Uid && volume.Name != snapshot.Name)
+                && cluster.Volumes.All(volume => IsBorrowed(volume) || (volume.Uid != snapshot.Uid && volume.Name != snapshot.Name))
             )
             {
                 Wanted.Add(new WantedVolume(gone, null, snapshot, null) { IsGone = true });
@@ -187,6 +184,10 @@ internal sealed class VolumeSurvey
             )
             .FirstOrDefault();
 
+    private static bool IsBorrowed(ClusterVolume volume) =>
+        volume.Content.TextAt("spec", "claimRef", "namespace") == ClusterStorage.TemporarySpace
+        && volume.Content.TextAt("spec", "claimRef", "name")!.StartsWith(ClusterStorage.HelperPrefix, StringComparison.Ordinal);
+
     private static Finding Unused(string key) =>
         new(
             Severity.Warning,
@@ -205,12 +206,7 @@ internal sealed class VolumeSurvey
         {
             LeftOut.Add(new($"volumes/{volume.Name}", "dr.yaml excludes it"));
         }
-        else if (
-            volume.Name.StartsWith(
-                $"{ClusterStorage.TemporarySpace}/{ClusterStorage.HelperPrefix}",
-                StringComparison.Ordinal
-            )
-        )
+        else if (IsBorrowed(volume))
         {
             LeftOut.Add(new($"volumes/{volume.Name}", "a restore is filling it, or was killed and has left it"));
         }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Cluster;
 
@@ -18,6 +19,16 @@ public sealed record ClusterPod(
     public IReadOnlyList<string> HostPaths { get; init; } = [];
 
     public string Uid { get; init; } = "";
+
+    public PodPlacement? Placement { get; init; }
+
+    /// <summary>Whether it is one of Dr's, which only mounts a claim.</summary>
+    public bool IsHelper =>
+        Name.Contains($"/{ClusterStorage.HelperPrefix}", StringComparison.Ordinal)
+        || Name.Contains($"/{ClusterStorage.ReaderPrefix}", StringComparison.Ordinal);
+
+    /// <summary>It has no node yet, or none of its containers runs and a controller would replace it.</summary>
+    public bool IsWaiting => Node is null || (!IsRunning && ContainerIds.Count == 0 && Placement?.Owner is not null && !IsHelper);
 
     /// <summary>The kubelet has mounted its volumes, and started its containers.</summary>
     public bool IsRunning { get; init; }
@@ -66,6 +77,7 @@ public sealed record ClusterPod(
             )
             {
                 HostPaths = paths,
+                Placement = NodeRules.PlacementOf(pod, claims),
                 ContainerIds = [.. running.Values.OfType<string>()],
                 EphemeralLimit = EphemeralLimitOf(pod),
                 Uid = pod.TextAt("metadata", "uid") ?? "",

@@ -14,18 +14,18 @@ public sealed record ClusterStorage(
     /// <summary>Begins the names of a restore's helper pods and temporary claims.</summary>
     public const string HelperPrefix = "dr-fill-";
 
-    /// <summary>Of temporary claims. Admission policies and quotas usually spare it, and it exists before a claim's own namespace is restored.</summary>
+    /// <summary>Begins the names of the pods through which a backup reads a claim that no other pod mounts.</summary>
+    public const string ReaderPrefix = "dr-read-";
+
+    /// <summary>Of temporary claims. Admission policies and quotas usually spare it.</summary>
     public const string TemporarySpace = "kube-system";
 
     /// <summary>What an account must be allowed to list.</summary>
     public static IReadOnlyList<ResourceType> Types =>
         [ApiTypes.Volumes, ApiTypes.Claims, ApiTypes.Nodes, ApiTypes.Pods];
 
-    /// <summary>The claims that have not asked for a volume by name, and have not got one, each as <c>NAMESPACE/CLAIM</c>.</summary>
-    public IReadOnlyList<string> PendingClaims { get; init; } = [];
-
-    /// <summary>The claims whose PersistentVolume is gone, in the same form.</summary>
-    public IReadOnlyList<string> LostClaims { get; init; } = [];
+    /// <summary>By <c>NAMESPACE/CLAIM</c>.</summary>
+    public IReadOnlyDictionary<string, JsonObject> Claims { get; init; } = new Dictionary<string, JsonObject>();
 
     /// <param name="needsNodes">Whether nodes and pods are read even if the cluster has no volume.</param>
     /// <exception cref="ClusterException">The API server cannot be reached, or refuses.</exception>
@@ -41,29 +41,16 @@ public sealed record ClusterStorage(
             return new ClusterStorage([], new Dictionary<string, JsonObject>(), []);
         }
 
-        var claims = (await api.ListAsync(ApiTypes.Claims, claim => claim, cancellationToken)).ToLookup(claim =>
-            claim.TextAt("spec", "volumeName")
-        );
+        var claims = await api.ListAsync(ApiTypes.Claims, claim => claim, cancellationToken);
+        var byVolume = claims.ToLookup(claim => claim.TextAt("spec", "volumeName"));
         var nodes = await api.ListAsync(ApiTypes.Nodes, node => node, cancellationToken);
         return new ClusterStorage(
-            [.. volumes.Select(volume => Bind(volume, claims[volume.TextAt("metadata", "name")]))],
+            [.. volumes.Select(volume => Bind(volume, byVolume[volume.TextAt("metadata", "name")]))],
             nodes.ToDictionary(node => node.TextAt("metadata", "name")!),
             await ReadPodsAsync(api, cancellationToken)
         )
         {
-            LostClaims =
-            [
-                .. claims
-                    .Where(same => same.Key is not null)
-                    .ExceptBy(volumes.Select(volume => volume.TextAt("metadata", "name")), same => same.Key)
-                    .SelectMany(same => same)
-                    .Select(claim => $"{claim.TextAt("metadata", "namespace")}/{claim.TextAt("metadata", "name")}"),
-            ],
-            PendingClaims =
-            [
-                .. claims[null]
-                    .Select(claim => $"{claim.TextAt("metadata", "namespace")}/{claim.TextAt("metadata", "name")}"),
-            ],
+            Claims = claims.ToDictionary(claim => $"{claim.TextAt("metadata", "namespace")}/{claim.TextAt("metadata", "name")}"),
         };
     }
 
@@ -97,6 +84,12 @@ public sealed record ClusterStorage(
     }
 
     public static bool IsReady(JsonObject? node) => node.Condition("Ready").TextAt("status") == "True";
+
+    /// <summary>Null if there is none of that name.</summary>
+    public ClusterVolume? Find(string? volume) => Volumes.FirstOrDefault(found => found.Volume == volume);
+
+    /// <summary>Whether the claim exists, and has no volume yet or has lost its volume.</summary>
+    public bool LacksVolume(string claim) => Claims.TryGetValue(claim, out var found) && Find(found.TextAt("spec", "volumeName")) is null;
 
     public IEnumerable<ClusterPod> PodsOf(ClusterVolume volume) => Pods.Where(pod => pod.Claims.Contains(volume.Name));
 

@@ -52,6 +52,11 @@ public sealed record ClusterVolume(JsonObject Content)
 
     public string? StorageClass => Content.TextAt("spec", "storageClassName") is { Length: > 0 } name ? name : null;
 
+    /// <summary>Whether several machines may write to it at once.</summary>
+    public bool IsShared =>
+        Storage?.Place.StartsWith("nfs ", StringComparison.Ordinal) == true
+        || Content.ListAt("spec", "accessModes").Any(mode => mode.AsText() == "ReadWriteMany");
+
     public bool HasAffinity => Terms.Count > 0;
 
     private IList<JsonNode?> Terms => Content.ListAt("spec", "nodeAffinity", "required", "nodeSelectorTerms");
@@ -85,20 +90,22 @@ public sealed record ClusterVolume(JsonObject Content)
         };
 
     /// <summary>Whether its node affinity allows that node.</summary>
-    public bool Allows(JsonObject node) =>
-        !HasAffinity
-        || Terms.Any(term =>
-            term.ListAt("matchExpressions").All(match => Matches(match, node.Label(match.TextAt("key")!)))
-            && term.ListAt("matchFields").All(match => Matches(match, node.TextAt("metadata", "name")))
-        );
+    public bool Allows(JsonObject node) => NodeRules.Allow(Terms, node);
 
-    // Gt and Lt compare numbers, and select no single node in practice.
-    private static bool Matches(JsonNode? match, string? value) =>
-        match.TextAt("operator") switch
-        {
-            "In" => match.ListAt("values").Any(listed => listed.AsText() == value),
-            "NotIn" => match.ListAt("values").All(listed => listed.AsText() != value),
-            "DoesNotExist" => value is null,
-            _ => value is not null,
-        };
+    /// <summary>Whether the other volume is the same storage, or a directory inside it.</summary>
+    public bool Covers(ClusterVolume other) =>
+        (Storage, other.Storage) is ({ } own, { } theirs) && own.Place == theirs.Place && NodeDirectories.IsWithin(theirs.Path, own.Path);
+
+    // The handles of csi-driver-nfs contain the volume's name, so they differ even for one directory.
+    private (string Place, string Path)? Storage =>
+        Path is not null ? ($"node {NamedNode}", Normalize(Path))
+        : Content.At("spec", "nfs") is { } nfs ? ($"nfs {nfs.TextAt("server")}", Normalize(nfs.TextAt("path")))
+        : Attribute("share") is { } share ? ($"nfs {Attribute("server")}", Normalize($"{share}/{Attribute("subDir")}"))
+        : Content.TextAt("spec", "csi", "volumeHandle") is { } handle ? (Type, Normalize(handle))
+        : null;
+
+    private string? Attribute(string name) =>
+        Content.ObjectAt("spec", "csi", "volumeAttributes")?.FirstOrDefault(entry => name.Equals(entry.Key, StringComparison.OrdinalIgnoreCase)).Value.AsText();
+
+    private static string Normalize(string? path) => $"/{string.Join('/', (path ?? "").Split('/', StringSplitOptions.RemoveEmptyEntries))}";
 }

@@ -62,6 +62,12 @@ public sealed record VolumeSnapshot
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsOfReplacedVolume { get; init; }
 
+    /// <summary>Of a pod that has used it; null if none is known.</summary>
+    public PodPlacement? Placement { get; init; }
+
+    /// <summary>If no pod could write to it during the copy: a digest that changes when one of its workloads runs. Otherwise null.</summary>
+    public string? IdleDigest { get; init; }
+
     public Consistency Consistency { get; init; }
 
     /// <summary>Null if it has none, or if they were not recorded.</summary>

@@ -27,43 +27,31 @@ internal static class ClaimTargets
             try
             {
                 var volume = claim.Content is null ? null : new ClusterVolume(claim.Content);
-                var isUsed =
-                    claim.Binding == ClaimBinding.Exists && cluster.Pods.Any(pod => pod.Claims.Contains(claim.Name));
+                var isUsed = claim.Binding == ClaimBinding.Exists && cluster.Pods.Any(pod => pod.Claims.Contains(claim.Name));
                 var isRecreated = IsRecreated(claim, snapshot);
-                if (isUsed && inventory.KeepsFiles && HasOwnName(claim, snapshot))
-                {
-                    skipped.Add(KeptInUse(snapshot.Name, isRecreated, withFiles.Contains(claim.Name)));
-                    continue;
-                }
-
-                VolumesPlanner.RefuseUsed(claim.Name, isUsed ? cluster.Pods : []);
-                if (volume is { MountedType: null })
-                {
-                    targets.Add(TargetOf(claim, snapshot, volume, cluster) with { IsRecreated = isRecreated });
-                }
-                else if (claim.Binding == ClaimBinding.Provision)
-                {
-                    fills.Add(new(snapshot, claim.Name, FillMode.NewClaim) { Request = claim.Request });
-                }
-                else if (claim is { Binding: ClaimBinding.Exists, Volume: not null } && volume is null)
+                if (claim is { Binding: ClaimBinding.Exists, Volume: not null } && volume is null)
                 {
                     throw new DrException(
                         ErrorCode.Failed,
                         $"cannot restore the files of {claim.Name}: its PersistentVolume {claim.Volume} does not exist",
-                        "delete the claim, and restore it again"
+                        FillPlanner.RefillHint(claim.Name)
                     );
                 }
-                else if (claim.Binding == ClaimBinding.Exists)
+
+                if (isUsed && inventory.KeepsFiles && HasOwnName(claim, snapshot))
                 {
-                    var fill = new VolumeFill(snapshot, claim.Name, FillMode.ExistingClaim)
-                    {
-                        IsRecreated = isRecreated,
-                    };
-                    fills.Add(fill with { Replaces = volume is not null && !inventory.KeepsFiles });
+                    skipped.Add(KeptInUse(claim.Name, snapshot.Name, isRecreated, withFiles.Contains(claim.Name)));
+                    continue;
+                }
+
+                VolumesPlanner.RefuseUsed(claim.Name, cluster.Pods.Where(pod => isUsed || (claim.Binding == ClaimBinding.Replace && !pod.IsWaiting)));
+                if (volume is { MountedType: null })
+                {
+                    targets.Add(TargetOf(claim, snapshot, volume, cluster) with { IsRecreated = isRecreated });
                 }
                 else
                 {
-                    skipped.Add(KeptOnStorage(snapshot.Name, claim.HasSurvived && !isRecreated, inventory.KeepsFiles));
+                    fills.Add(FillOf(claim, snapshot, cluster) with { Replaces = volume is not null && !inventory.KeepsFiles });
                 }
             }
             catch (DrException exception)
@@ -85,6 +73,24 @@ internal static class ClaimTargets
             $"{(hasSurvived ? "keeps its surviving files" : "is left as it is")}, because {why}",
             "to replace them with those of the point, stop its pods and restore the claim with --overwrite"
         );
+
+    private static VolumeFill FillOf(PlannedClaim claim, VolumeSnapshot snapshot, ClusterStorage cluster) =>
+        claim.Binding switch
+        {
+            ClaimBinding.Exists => new(snapshot, claim.Name, FillMode.ExistingClaim) { IsRecreated = IsRecreated(claim, snapshot) },
+            ClaimBinding.Provision => new(snapshot, claim.Name, FillMode.NewClaim) { Request = claim.Request },
+            ClaimBinding.Replace => new(snapshot, claim.Name, FillMode.LostStorage)
+            {
+                Request = claim.Request,
+                Volume = cluster.Claims.GetValueOrDefault(claim.Name).TextAt("spec", "volumeName"),
+            },
+            _ => new(snapshot, claim.Name, FillMode.RetainedStorage)
+            {
+                Request = claim.Request,
+                Volume = claim.Volume,
+                IsRecreated = !HasOwnName(claim, snapshot) || (claim.Binding == ClaimBinding.Reattach && !claim.HasSurvived),
+            },
+        };
 
     private static bool HasOwnName(PlannedClaim claim, VolumeSnapshot snapshot) =>
         claim.Volume == snapshot.Volume || claim.Volume == $"{snapshot.Volume}-{claim.Name.Split('/')[0]}";
@@ -119,17 +125,11 @@ internal static class ClaimTargets
             );
     }
 
-    private static Finding KeptInUse(string name, bool isRecreated, bool hasFiles) =>
+    private static Finding KeptInUse(string claim, string name, bool isRecreated, bool hasFiles) =>
         isRecreated ? Kept(name, $"a pod uses it; {Recreated}", hasSurvived: false)
         : hasFiles ? Kept(name, "a pod uses it", hasSurvived: true)
-        : Kept(name, "a pod uses it; the volume is empty, or Dr could not read it", hasSurvived: false);
-
-    private static Finding KeptOnStorage(string name, bool isSameStorage, bool keepsFiles) =>
-        isSameStorage
-            ? Kept(name, "its storage has outlived the claim", keepsFiles)
-            : Kept(
-                name,
-                "its PersistentVolume is new, and Dr cannot check that the storage has survived",
-                hasSurvived: false
-            );
+        : Kept(name, "a pod uses it; the volume is empty, or Dr could not read it", hasSurvived: false) with
+        {
+            Hint = $"stop its pods and restore the claim with --overwrite; or, {FillPlanner.RefillHint(claim)}",
+        };
 }

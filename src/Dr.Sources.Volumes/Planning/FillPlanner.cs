@@ -54,6 +54,9 @@ internal static class FillPlanner
         };
     }
 
+    public static string RefillHint(string claim) =>
+        $"if its storage is lost, give it a new volume with the stored files: `dr-restore restore pvc/{claim} --refill`";
+
     public static Finding Reattached(VolumeSnapshot snapshot, string why) =>
         new(
             Severity.Notice,
@@ -91,9 +94,8 @@ internal static class FillPlanner
     public static Decision DecisionOf(RestorePlan plan, VolumeFill fill) =>
         new(
             $"volume {fill.Snapshot.Name}",
-            $"{HumanText.Size(fill.Snapshot.Bytes)} of {HumanText.Time(fill.Snapshot.CapturedAt)} into {(fill.Mode == FillMode.ExistingClaim ? "the volume of" : "a NEW volume for")} {fill.Claim}",
-            fill.Mode == FillMode.LostStorage
-                    ? "volumes.refill in the inventory names its storage class; its pods wait until it is filled"
+            $"{HumanText.Size(fill.Snapshot.Bytes)} of {HumanText.Time(fill.Snapshot.CapturedAt)} into {(fill.IsNew ? "a NEW volume for" : "the volume of")} {fill.Claim}",
+            fill.Mode == FillMode.LostStorage ? "its storage is to be refilled; its pods wait until that is done"
                 : fill.Replaces ? $"a helper pod mounts it; data in it is kept in its directory .dr-before-{plan.Run}"
                 : "a helper pod mounts it; if it holds data, it is left as it is"
         );

@@ -8,8 +8,11 @@ namespace Dr.Sources.Volumes.Planning;
 /// <param name="Claim">In the target, as <c>NAMESPACE/CLAIM</c>.</param>
 public sealed record VolumeFill(VolumeSnapshot Snapshot, string Claim, FillMode Mode)
 {
-    /// <summary>For <see cref="FillMode.NewClaim"/>: the <c>spec</c> with which a volume is requested.</summary>
+    /// <summary>The <c>spec</c> that the claim asks for; null if that is read from the cluster.</summary>
     public JsonObject? Request { get; init; }
+
+    /// <summary>The PersistentVolume that has survived, or the one that is lost. Null if there is none, or if its object is gone.</summary>
+    public string? Volume { get; init; }
 
     /// <summary>Whether files in the volume are replaced. Otherwise a volume that holds data is left as it is.</summary>
     public bool Replaces { get; init; }
@@ -17,17 +20,24 @@ public sealed record VolumeFill(VolumeSnapshot Snapshot, string Claim, FillMode 
     /// <summary>The claim has another PersistentVolume than the captured one, so files that it holds have not survived.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRecreated { get; init; }
+
+    /// <summary>Whether the claim gets a volume that it has not had before.</summary>
+    [JsonIgnore]
+    public bool IsNew => Mode is FillMode.NewClaim or FillMode.LostStorage;
 }
 
-/// <summary>A new volume is filled under a temporary claim, so that no workload can mount it before it has its files.</summary>
+/// <summary>Except for an existing one, the claim is held until its volume has its files, and the helper pod mounts a temporary claim.</summary>
 public enum FillMode
 {
     /// <summary>The claim exists, and no pod uses it. The helper pod mounts it.</summary>
     ExistingClaim,
 
-    /// <summary>The run writes the claim later. A new volume is reserved for it.</summary>
+    /// <summary>The claim has no volume, and gets a new one.</summary>
     NewClaim,
 
-    /// <summary>The restored etcd has the claim, and its storage is lost. A new volume takes the name of the lost one.</summary>
+    /// <summary>The claim exists, and its storage is lost. It is created again, because a claim cannot change its volume.</summary>
     LostStorage,
+
+    /// <summary>The claim was deleted, and its storage was retained. The helper pod checks that it still exists.</summary>
+    RetainedStorage,
 }

@@ -1,6 +1,8 @@
 using Dr.Errors;
 using Dr.Findings;
+using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Cluster;
@@ -11,22 +13,6 @@ namespace Dr.Sources.Volumes.Planning;
 /// <summary>Chooses the volumes to restore, and their hosts. Pure.</summary>
 internal static class VolumesPlanner
 {
-    /// <summary>The volumes that the inventory asks for.</summary>
-    /// <exception cref="DrException">An entry of the selection matches nothing (<see cref="ErrorCode.Usage"/>).</exception>
-    public static IReadOnlyList<VolumeSnapshot> Choose(
-        VolumesInventory inventory,
-        IReadOnlyList<VolumeSnapshot> snapshots
-    ) =>
-        inventory.Select.FirstOrDefault(entry =>
-            !snapshots.Any(snapshot => Matches(entry, snapshot.Name, snapshot.Volume))
-        )
-            is { } unknown
-            ? throw new DrException(
-                ErrorCode.Usage,
-                $"--select {unknown} matches no volume of this point",
-                "write PersistentVolumeClaim/NAMESPACE/NAME, PersistentVolume/NAME or namespace/NAME; `dr-restore ls POINT volumes` lists the volumes"
-            )
-            : [.. snapshots.Where(snapshot => IsRequested(inventory, snapshot.Name, snapshot.Volume))];
 
     /// <summary>The restored etcd has the PersistentVolumes as they were captured.</summary>
     public static VolumesRestorePlan ForRebuild(Inventory inventory, IReadOnlyList<VolumeSnapshot> snapshots)
@@ -68,17 +54,26 @@ internal static class VolumesPlanner
         var fills = new List<VolumeFill>();
         foreach (var snapshot in WithoutSuperseded(snapshots))
         {
-            RefuseUsed(snapshot.Name, cluster.Pods);
-            var bound = cluster.Volumes.FirstOrDefault(volume => volume.Name == snapshot.Name);
-            if (cluster.PendingClaims.Contains(snapshot.Name) || (bound is { Claim: not null, MountedType: not null }))
+            // A claim that a failed run has left held keeps its pods waiting.
+            if (HeldClaims.IsHeld(cluster.Claims.GetValueOrDefault(snapshot.Name)))
             {
-                fills.Add(new(snapshot, snapshot.Name, FillMode.ExistingClaim) { Replaces = bound is not null });
+                fills.Add(new(snapshot, snapshot.Name, FillMode.NewClaim));
+                continue;
+            }
+
+            var volume = VolumeOf(cluster, inventory.RequiredVolumes, snapshot);
+            var claim = volume?.Claim ?? snapshot.Name;
+            RefuseUsed(claim, cluster.Pods);
+            var isPending = cluster.Claims.TryGetValue(claim, out var found) && found.TextAt("spec", "volumeName") is null;
+            if (isPending || volume is { Claim: not null, MountedType: not null })
+            {
+                fills.Add(new(snapshot, claim, FillMode.ExistingClaim) { Replaces = !isPending });
                 continue;
             }
 
             try
             {
-                targets.Add(TargetIn(cluster, inventory, snapshot));
+                targets.Add(TargetIn(cluster, inventory, snapshot, volume));
             }
             catch (DrException exception)
             {
@@ -99,11 +94,6 @@ internal static class VolumesPlanner
     public static Finding Skip(VolumeSnapshot snapshot, DrException cause) =>
         Finding.Of(Severity.Warning, Codes.Volumes.NotRestored, snapshot.Name, cause);
 
-    /// <summary>Whether the inventory asks for a volume.</summary>
-    /// <param name="volume">The name of its PersistentVolume, if that is known.</param>
-    public static bool IsRequested(VolumesInventory inventory, string name, string? volume) =>
-        !inventory.Exclude.Contains(name)
-        && (inventory.Select.Count == 0 || inventory.Select.Any(entry => Matches(entry, name, volume)));
 
     /// <exception cref="DrException">One of the pods uses the claim.</exception>
     public static void RefuseUsed(string claim, IEnumerable<ClusterPod> pods)
@@ -171,19 +161,28 @@ internal static class VolumesPlanner
                 .SelectMany(same => same.Where(snapshot => !snapshot.IsUnbound()).DefaultIfEmpty(same.First())),
         ];
 
-    private static VolumeTarget TargetIn(ClusterStorage cluster, Inventory inventory, VolumeSnapshot snapshot)
+    // If the claim was deleted, the volume that it released still takes the data. A volume that a claim has taken since does only by its name.
+    private static ClusterVolume? VolumeOf(ClusterStorage cluster, VolumesInventory inventory, VolumeSnapshot snapshot) =>
+        cluster.Volumes.FirstOrDefault(bound => bound.Name == snapshot.Name)
+        ?? (
+            cluster.Find(snapshot.Volume) is { } same
+            && (same.Claim is null || (snapshot.IsUnbound() && inventory.Select.Count > 0))
+                ? same
+                : null
+        );
+
+    private static VolumeTarget TargetIn(ClusterStorage cluster, Inventory inventory, VolumeSnapshot snapshot, ClusterVolume? volume)
     {
-        // If the claim was deleted, the volume that it released still takes the data.
-        var volume =
-            cluster.Volumes.FirstOrDefault(bound => bound.Name == snapshot.Name)
-            ?? cluster.Volumes.FirstOrDefault(released => released.Claim is null && released.Volume == snapshot.Volume);
         if (volume?.Path is null)
         {
-            throw new DrException(
-                ErrorCode.Failed,
-                $"cannot restore the volume {snapshot.Name}: {(volume is null ? "the cluster has no such claim" : $"its type is now {volume.Type}")}",
-                $"create the claim with a file system, or restore it with its files: `dr-restore restore pvc/{snapshot.Name}`"
-            );
+            var (why, hint) =
+                cluster.LacksVolume(snapshot.Name) ? ("its PersistentVolume does not exist", FillPlanner.RefillHint(snapshot.Name))
+                : snapshot.IsUnbound() ? ("it is gone, is not a directory of a node, or has a claim now", $"bind a claim to it, and add --select PersistentVolume/{snapshot.Volume}")
+                : (
+                    volume is null ? "the cluster has no such claim" : $"its type is now {volume.Type}",
+                    $"create the claim with a file system, or restore it with its files: `dr-restore restore pvc/{snapshot.Name}`"
+                );
+            throw new DrException(ErrorCode.Failed, $"cannot restore the volume {snapshot.Name}: {why}", hint);
         }
 
         var node = cluster.NodeOf(volume, snapshot.Node) ?? snapshot.Node;
@@ -195,7 +194,7 @@ internal static class VolumesPlanner
                 $"add {node} under hosts; if it is lost, name its replacement under volumes.nodes"
             );
         return cluster.Nodes.ContainsKey(host)
-            ? new VolumeTarget(snapshot, volume.Volume, volume.Path, node, host)
+            ? new VolumeTarget(snapshot, volume.Volume, volume.Path, node, host) { Claim = snapshot.IsUnbound() ? volume.Claim : null }
             : throw new DrException(
                 ErrorCode.Usage,
                 $"cannot restore the volume {snapshot.Name} onto {host}: the cluster has no node of that name",
@@ -225,25 +224,4 @@ internal static class VolumesPlanner
             .Hosts.FirstOrDefault(host => host.Name == inventory.RequiredVolumes.Nodes.GetValueOrDefault(node, node))
             ?.Name;
 
-    private static bool Matches(string entry, string claim, string? volume) =>
-        entry
-            .Split(',', StringSplitOptions.TrimEntries)
-            .Select(term =>
-                term.Split(':', 2) switch
-                {
-                    [VolumesFacts.Source, var name] => $"pvc/{name}",
-                    [RestoreParts.Objects, var name] => name,
-                    _ => term,
-                }
-            )
-            .All(term =>
-                (term.Split('/')[0].ToUpperInvariant(), term.Split('/')[1..]) switch
-                {
-                    ("PERSISTENTVOLUMECLAIM" or "PERSISTENTVOLUMECLAIMS" or "PVC", [var space, var name]) => claim
-                        == $"{space}/{name}",
-                    ("PERSISTENTVOLUME" or "PERSISTENTVOLUMES" or "PV", [var name]) => volume == name,
-                    ("NAMESPACE" or "NAMESPACES" or "NS", [var space]) => claim.Split('/')[0] == space,
-                    _ => false,
-                }
-            );
 }

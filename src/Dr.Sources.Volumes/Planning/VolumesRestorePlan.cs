@@ -39,7 +39,7 @@ public sealed record VolumesRestorePlan(
 /// <param name="Host">The node that it belongs to afterwards.</param>
 public sealed record VolumeTarget(VolumeSnapshot Snapshot, string Volume, string Path, string Node, string Host)
 {
-    /// <summary>The claim in the target, if the run restores that too; otherwise null.</summary>
+    /// <summary>The claim in the target, if the run restores that too or the snapshot had none; otherwise null.</summary>
     public string? Claim { get; init; }
 
     /// <inheritdoc cref="VolumeFill.IsRecreated"/>

@@ -73,7 +73,7 @@ internal static class VolumesSteps
         )
             .AfterBarriers(PlanBarrier.StateRestored, PlanBarrier.ApiReady, PlanBarrier.NodesReplaced)
             .AfterBarriers(
-                volumes.Fills.Any(fill => fill.Mode == FillMode.NewClaim) ? [PlanBarrier.ObjectsWritten] : []
+                volumes.Fills.Count > 0 ? [PlanBarrier.ObjectsWritten] : []
             )
             .BeforeBarriers(PlanBarrier.WorkloadsCanStart, PlanBarrier.Finished);
     }
@@ -84,7 +84,7 @@ internal static class VolumesSteps
             Fill,
             "restore and verify files through helper pods",
             isRebuild ? [Block] : [],
-            "delete the pods and claims dr-fill-* that are left"
+            "delete the pods and claims dr-fill-* that are left, and the claims that are Lost"
         );
         return isRebuild
             ?
@@ -94,6 +94,6 @@ internal static class VolumesSteps
                     .BeforeBarriers(PlanBarrier.LostVolumesBlocked, PlanBarrier.ReadyToReschedule),
                 fill.AfterBarriers(PlanBarrier.NodesReplaced),
             ]
-            : [fill.AfterBarriers(PlanBarrier.Claimed, PlanBarrier.Staged).BeforeBarriers(PlanBarrier.StateRestored)];
+            : [fill.AfterBarriers(PlanBarrier.Claimed, PlanBarrier.Staged, PlanBarrier.ClaimsHeld).BeforeBarriers(PlanBarrier.StateRestored)];
     }
 }

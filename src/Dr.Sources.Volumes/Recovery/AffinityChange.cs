@@ -30,24 +30,25 @@ internal sealed class AffinityChange(ApiClient api, string folder)
                 return $"its node {target.Node} is still running";
             }
 
-            await objects.SaveAsync(current, cancellationToken);
+            await objects.SaveAsync(name, current, cancellationToken);
             await objects.DeleteAsync(name, cancellationToken);
         }
 
-        if (await objects.ReadSavedAsync(target.Volume, cancellationToken) is not { } saved)
+        if (await objects.ReadSavedAsync(name, cancellationToken) is not { } saved)
         {
             return "it does not exist";
         }
 
-        await objects.CreateAsync(Moved(saved, target.Host, hostname), cancellationToken);
-        if (saved.At("spec", "claimRef") is { } claim)
+        await objects.CreateAsync(name, Moved(saved, target.Host, hostname), cancellationToken);
+        // A claim is Lost while its volume is gone. A change to it makes the controller bind it again at once.
+        if (
+            saved.At("spec", "claimRef") is { } owner
+            && new ObjectName(ApiTypes.Claims, owner.TextAt("namespace"), owner.TextAt("name")!) is var claim
+            && (await api.FindAsync(claim, cancellationToken)).TextAt("spec", "volumeName") == target.Volume
+        )
         {
-            await objects.RebindAsync(
-                new ObjectName(ApiTypes.Claims, claim.TextAt("namespace"), claim.TextAt("name")!),
-                target.Volume,
-                ("dr-restore/moved-from", target.Node),
-                cancellationToken
-            );
+            await objects.AnnotateAsync(claim, new() { ["dr-restore/moved-from"] = target.Node }, cancellationToken);
+            await objects.AwaitAsync(claim, found => found.TextAt("status", "phase") != "Lost", cancellationToken);
         }
 
         return null;

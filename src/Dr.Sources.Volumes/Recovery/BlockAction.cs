@@ -76,11 +76,11 @@ internal sealed class BlockAction(HostSet hosts, TargetApi api) : IStepAction
         var name = VolumeObjects.NameOf(volume);
         if (await client.FindAsync(name, cancellationToken) is { } lost)
         {
-            await objects.SaveAsync(lost, cancellationToken);
+            await objects.SaveAsync(name, lost, cancellationToken);
             await objects.DeleteAsync(name, cancellationToken);
         }
 
-        // Later, the driver would apply them to the new storage.
+        // The driver cannot detach a volume whose object is gone.
         foreach (var attachment in await objects.ListAttachmentsAsync(volume, cancellationToken))
         {
             await objects.DeleteAsync(attachment, cancellationToken);

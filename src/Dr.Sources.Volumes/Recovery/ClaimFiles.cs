@@ -42,7 +42,7 @@ internal sealed class ClaimFiles(VolumeTools tools, TargetApi api)
             ? await new UsedVolumes(tools, plan.Inventory, cluster).FindWithFilesAsync(found, cancellationToken)
             : [];
         var volumes = ClaimTargets.Plan(inventory, found, cluster, withFiles);
-        if (volumes.Fills.Where(fill => fill.Mode == FillMode.NewClaim).ToList() is [_, ..] fills)
+        if (volumes.Fills.Where(fill => fill.IsNew).ToList() is [_, ..] fills)
         {
             using var client = await api.ConnectAsync(cancellationToken);
             var classes = await client.ListAsync(ApiTypes.StorageClasses, item => item, cancellationToken);
@@ -65,7 +65,7 @@ internal sealed class ClaimFiles(VolumeTools tools, TargetApi api)
         plan = plan with
         {
             Inventory = plan.Inventory with { Hosts = hosts },
-            Claims = [.. claims.Select(claim => claim with { HasFiles = found.Exists(pair => pair.Claim == claim) })],
+            Claims = [.. claims.Select(claim => claim with { HasFiles = found.Exists(pair => pair.Claim == claim), IsHeld = volumes.Fills.Any(fill => fill.Claim == claim.Name && fill.Mode is FillMode.NewClaim or FillMode.RetainedStorage), })],
         };
         return (plan, volumes with { Warnings = [.. unpinned.Select(pair => Unpinned(pair.Snapshot))] });
     }

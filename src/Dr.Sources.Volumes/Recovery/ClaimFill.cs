@@ -1,57 +1,73 @@
-using System.Security.Cryptography;
-using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.Json;
 using Dr.Modules.Restores;
+using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
+using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Recovery;
 
 /// <summary>Restores the files of one claim through a helper pod. It can be killed at any moment, and repeated.</summary>
 internal sealed class ClaimFill
 {
-    private static readonly TimeSpan s_mountTimeout = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan s_cleanup = TimeSpan.FromSeconds(10);
-
     private readonly ApiClient _api;
     private readonly StepContext _context;
-    private readonly VolumeFill _fill;
     private readonly VolumeObjects _objects;
     private readonly ObjectName _mounted;
     private readonly HelperPod _pod;
+    private readonly ClaimHold _hold;
+    private readonly TemporaryClaim _temporary;
+    private readonly OtherRecords _others;
     private readonly string _record;
 
     public ClaimFill(ApiClient api, StepContext context, VolumeFill fill)
     {
-        var name =
-            $"{ClusterStorage.HelperPrefix}{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{context.Plan.Run} {fill.Claim}")))[..12]}";
-        (_api, _context, _fill, _objects) = (api, context, fill, new VolumeObjects(api, context.Folder));
-        _mounted = VolumeObjects.ClaimOf(IsTemporary ? $"{ClusterStorage.TemporarySpace}/{name}" : fill.Claim);
-        _pod = new HelperPod(api, new ObjectName(ApiTypes.Pods, _mounted.Namespace, name), _mounted.Name);
-        _record = Path.Combine(context.Folder, $"{name}.json");
+        var name = HelperPod.NameOf(ClusterStorage.HelperPrefix, $"{context.Plan.Run} {fill.Claim}");
+        (_api, _context, Fill, _objects) = (api, context, fill, new VolumeObjects(api, context.Folder));
+        _mounted = VolumeObjects.ClaimOf(IsHeld ? $"{ClusterStorage.TemporarySpace}/{name}" : fill.Claim);
+        _pod = new HelperPod(api, new ObjectName(ApiTypes.Pods, _mounted.Namespace, name));
+        (_hold, _temporary) = (new(api, context, fill), new(api, _objects, _mounted, fill.Claim));
+        (_others, _record) = (new(api, _objects, fill.Claim), Path.Combine(context.Folder, $"{name}.json"));
     }
 
-    private bool IsTemporary => _fill.Mode != FillMode.ExistingClaim;
+    public VolumeFill Fill { get; }
 
-    /// <exception cref="DrException">The claim has not got its files.</exception>
-    public async Task<FilledVolume> RunAsync(FillNodes nodes, CancellationToken cancellationToken)
+    private bool IsHeld => Fill.Mode != FillMode.ExistingClaim;
+
+    // A new volume may wait for its driver, which a rebuild has only just started. One that exists mounts soon, or is lost.
+    private TimeSpan Timeout =>
+        _context.Plan.Inventory.RequiredVolumes.MountTimeout ?? TimeSpan.FromMinutes(Fill.Mode == FillMode.RetainedStorage ? 2 : 10);
+
+    /// <summary>Holds the claim, unless this run has bound it already.</summary>
+    /// <exception cref="DrException">The claim cannot be held.</exception>
+    public async Task PrepareAsync(CancellationToken cancellationToken)
     {
-        if (!File.Exists(_record))
+        if (IsHeld && await FindBoundAsync(await ReadRecordAsync(cancellationToken), cancellationToken) is null)
+        {
+            await _hold.TakeAsync(cancellationToken);
+        }
+    }
+
+    /// <param name="node">Where the volume is to be mounted; null if there is none.</param>
+    /// <exception cref="DrException">The claim has not got its files.</exception>
+    public async Task<FilledVolume> RunAsync(FillNodes nodes, JsonObject? node, JsonObject? storageClass, CancellationToken cancellationToken)
+    {
+        if (await ReadRecordAsync(cancellationToken) is not { } filled)
         {
             try
             {
-                var result = await FillAsync(nodes, cancellationToken);
-                await new LocalHost("this machine", _api.Clock).PutAsync(
-                    _record,
-                    new MemoryStream(DrJson.ToBytes(result)),
-                    CancellationToken.None
-                );
+                filled = await FillAsync(nodes, node, storageClass, cancellationToken);
+                await new LocalHost("this machine", _api.Clock).PutAsync(_record, new MemoryStream(DrJson.ToBytes(filled)), CancellationToken.None);
             }
             catch (Exception exception) when (exception is DrException or OperationCanceledException)
             {
@@ -60,177 +76,158 @@ internal sealed class ClaimFill
             }
         }
 
-        var filled = JsonSerializer.Deserialize<FilledVolume>(
-            await File.ReadAllBytesAsync(_record, cancellationToken),
-            DrJson.Options
-        )!;
         await _pod.RemoveAsync(cancellationToken);
-        var handover = new VolumeHandover(_api, _objects, _mounted, VolumeObjects.ClaimOf(_fill.Claim));
-        return _fill.Mode switch
+        var bound = await FindBoundAsync(filled, cancellationToken);
+        await _others.DetachLonghornAsync(bound ?? filled.Volume, cancellationToken);
+        return IsHeld ? await BindAsync(filled, bound, cancellationToken) : filled;
+    }
+
+    /// <param name="bound">The volume of the claim, if an earlier attempt has bound it.</param>
+    private async Task<FilledVolume> BindAsync(FilledVolume filled, string? bound, CancellationToken cancellationToken)
+    {
+        if (bound is null)
         {
-            FillMode.NewClaim => filled with
-            {
-                Volume = await handover.ReserveAsync(
-                    filled.Volume,
-                    filled.IsKept,
-                    _context.Plan.Run,
-                    cancellationToken
-                ),
-            },
-            FillMode.LostStorage => filled with
-            {
-                Volume = await handover.ReplaceAsync(filled.Volume, _context.Plan.Run, cancellationToken),
-            },
-            _ => filled,
+            var held = await _hold.ReadAsync(cancellationToken);
+            await _temporary.ReturnAsync(filled.Volume, held, cancellationToken);
+            await _hold.BindAsync(held, filled.Volume, cancellationToken);
+        }
+
+        await _temporary.EndAsync(bound ?? filled.Volume, await _hold.ReadFormerAsync(cancellationToken), cancellationToken);
+        var isRetained = Fill is { Mode: FillMode.LostStorage, Volume: { } former } && await _api.FindAsync(VolumeObjects.NameOf(former), cancellationToken) is not null;
+        return filled with
+        {
+            Volume = bound ?? filled.Volume,
+            OldData = isRetained ? [$"{ApiTypes.Volumes.Kind}/{Fill.Volume}"] : filled.OldData,
         };
     }
 
-    private async Task<FilledVolume> FillAsync(FillNodes nodes, CancellationToken cancellationToken)
+    private async Task<FilledVolume> FillAsync(FillNodes nodes, JsonObject? node, JsonObject? storageClass, CancellationToken cancellationToken)
     {
-        await RefuseUsedAsync(cancellationToken);
-        if (IsTemporary)
-        {
-            await RequestVolumeAsync(cancellationToken);
-        }
-
-        var pod = await StartPodAsync(nodes, cancellationToken);
-        var name = (await _api.FindAsync(_mounted, cancellationToken)).TextAt("spec", "volumeName");
-        var node = await nodes.OnAsync(pod.Node!);
-        var volume =
-            name is not null && await _api.FindAsync(VolumeObjects.NameOf(name), cancellationToken) is { } found
-                ? new ClusterVolume(found)
-                : null;
-        var mount = volume is null
-            ? null
-            : (await KubeletMounts.ReadAsync(node.Host, null, cancellationToken)).Find(volume.Volume, pod.Uid);
-
-        // The kubelet does not mount a hostPath volume, such as those of the local-path provisioner.
-        var path =
-            mount
-            ?? volume?.Path
-            ?? throw new HostException(
-                $"cannot restore the volume {_fill.Claim}: {pod.Node} has not mounted it for the helper pod {_pod.Name}",
-                $"check that the address of {pod.Node} leads to that node"
-            );
-        _context.Report($"{_fill.Claim}, {HumanText.Size(_fill.Snapshot.Bytes)}, on {pod.Node}");
-        var files = new NodeVolume(
-            _context.Plan.Run,
-            new VolumeTarget(_fill.Snapshot, name!, path, pod.Node!, pod.Node!),
-            node.Folder,
-            mount is not null
-        );
-        var result = new FilledVolume(_fill.Claim, name!)
-        {
-            IsUnpinned = volume is { Path: not null, HasAffinity: false } && nodes.Count > 1,
-        };
-        if (await files.StageAsync(node, !_fill.Replaces, cancellationToken) == VolumeScripts.Kept)
-        {
-            return result with { IsKept = true };
-        }
-
-        await RefuseUsedAsync(cancellationToken);
-        return result with
-        {
-            OldData =
-            [
-                .. (await files.PlaceAsync(node.Host, cancellationToken)).Select(old =>
-                    $"{_fill.Claim}:/{Path.GetFileName(old)}"
-                ),
-            ],
-        };
-    }
-
-    private async Task<ClusterPod> StartPodAsync(FillNodes nodes, CancellationToken cancellationToken)
-    {
-        var timeout = _context.Plan.Inventory.RequiredVolumes.MountTimeout ?? s_mountTimeout;
+        ClusterPod pod;
         try
         {
-            return await _pod.StartAsync(
-                nodes,
-                _fill.Snapshot,
-                timeout,
-                state => _context.Report($"{_fill.Claim}: {state}"),
-                cancellationToken
-            );
+            await (IsHeld ? BorrowAsync(node, storageClass, cancellationToken) : RefuseUsedAsync(cancellationToken));
+            var description = _pod.Describe(_mounted.Name, await nodes.FindImageAsync(), node) with { Nodes = nodes.Allowed };
+            pod = await _pod.StartAsync(description, Timeout, Report, cancellationToken);
         }
         catch (TimeoutException exception)
         {
             throw new DrException(
                 ErrorCode.Failed,
-                $"cannot restore the volume {_fill.Claim}: its helper pod has not started (limit: {HumanText.Duration(timeout)}): {exception.Message}",
-                "check that the storage class exists, and that its driver runs and has room for the volume",
+                $"cannot restore the volume {Fill.Claim}: it was not mounted within {HumanText.Duration(Timeout)}: {exception.Message}",
+                Fill.IsNew
+                    ? $"check that the driver of its storage class runs, and has room for the volume on {node.TextAt("metadata", "name")}"
+                    : $"check that its driver runs; {FillPlanner.RefillHint(Fill.Claim)}, and repeat this command",
                 exception
             );
         }
+
+        var name = (await _api.FindAsync(_mounted, cancellationToken)).TextAt("spec", "volumeName")!;
+        if (Fill.IsNew)
+        {
+            await _temporary.RetainAsync(name, cancellationToken);
+            await _hold.NoteAsync(name, cancellationToken);
+        }
+
+        return (Fill.IsNew || Fill.Replaces) && await _others.FindSharingAsync(name, cancellationToken) is { } refusal
+            ? throw refusal
+            : await WriteAsync(nodes, pod, name, cancellationToken);
     }
 
-    // A claim of an earlier attempt is used again, unless that attempt has deleted it.
-    private async Task RequestVolumeAsync(CancellationToken cancellationToken)
+    private async Task BorrowAsync(JsonObject? node, JsonObject? storageClass, CancellationToken cancellationToken)
     {
         await _pod.RemoveAsync(cancellationToken);
-        if (
-            await _objects.AwaitAsync(
-                _mounted,
-                found => found.At("metadata", "deletionTimestamp") is null,
-                cancellationToken
-            )
-            is not null
-        )
+        await _temporary.RemoveOthersAsync(cancellationToken);
+        var held = await _hold.ReadAsync(cancellationToken);
+        var volume =
+            !Fill.IsNew ? Fill.Volume
+            : held.Annotation(VolumePlacement.OwnVolume) is { } own && await _api.FindAsync(VolumeObjects.NameOf(own), cancellationToken) is not null ? own
+            : null;
+        if (volume is null && ClaimHold.ProvisionerOf(held, storageClass) is { } provisioner)
         {
-            return;
-        }
-
-        var request =
-            _fill.Request
-            ?? PlannedClaim.RequestOf(
-                await _api.FindAsync(VolumeObjects.ClaimOf(_fill.Claim), cancellationToken)
-                    ?? throw new DrException(
-                        ErrorCode.Failed,
-                        $"cannot restore the volume {_fill.Claim}: the cluster has no such claim",
-                        $"restore it with `dr-restore restore pvc/{_fill.Claim}`"
-                    ),
-                _context.Plan.Inventory.RequiredVolumes.StorageClasses
-            );
-        var claim = new
-        {
-            ApiVersion = "v1",
-            _mounted.Type.Kind,
-            Metadata = new
+            var poll = new Poll(_api.Clock, Timeout) { Progress = Report };
+            volume = await _hold.ProvisionAsync(provisioner, node.TextAt("metadata", "name"), poll, cancellationToken);
+            await _temporary.RetainAsync(volume, cancellationToken);
+            if (await _others.FindSharingAsync(volume, cancellationToken) is { } refusal)
             {
-                _mounted.Name,
-                Annotations = new Dictionary<string, string> { ["dr-restore/for"] = _fill.Claim },
-            },
-            Spec = request,
-        };
-        await _api.CreateAsync(
-            _mounted.Type,
-            _mounted.Namespace,
-            DrJson.ToBytes(claim),
-            ApiWrite.Plain,
-            cancellationToken
-        );
-    }
+                // Only its object is deleted, so that nothing is left whose removal would delete the other volume's files.
+                await _hold.WithdrawAsync(cancellationToken);
+                await _objects.DeleteAsync(VolumeObjects.NameOf(volume), cancellationToken);
+                throw refusal;
+            }
 
-    private async Task RefuseUsedAsync(CancellationToken cancellationToken)
-    {
-        if (!IsTemporary)
-        {
-            VolumesPlanner.RefuseUsed(
-                _fill.Claim,
-                (await ClusterStorage.ReadUsersAsync(_api, _fill.Claim, null, cancellationToken)).Where(pod =>
-                    pod.Name != _pod.Name
-                )
-            );
+            await _hold.NoteAsync(volume, cancellationToken);
         }
+
+        await _temporary.CreateAsync(held, volume, cancellationToken);
     }
 
+    private async Task<FilledVolume> WriteAsync(FillNodes nodes, ClusterPod pod, string name, CancellationToken cancellationToken)
+    {
+        var volume = new ClusterVolume(await _api.FindAsync(VolumeObjects.NameOf(name), cancellationToken) ?? throw NotMounted(pod));
+        var result = new FilledVolume(Fill.Claim, name) { IsUnpinned = volume is { Path: not null, HasAffinity: false } && nodes.Count > 1 };
+        NodeRestic node;
+        try
+        {
+            node = await nodes.OnAsync(pod.Node!);
+        }
+        catch (HostException) when (Fill is { Mode: FillMode.RetainedStorage, Replaces: false })
+        {
+            return result with { IsKept = true, IsUnread = true };
+        }
+
+        var mount = (await KubeletMounts.ReadAsync(node.Host, null, cancellationToken)).Find(name, pod.Uid);
+        // The kubelet does not mount a hostPath volume, such as those of the local-path provisioner.
+        var target = new VolumeTarget(Fill.Snapshot, name, mount ?? volume.Path ?? throw NotMounted(pod), pod.Node!, pod.Node!);
+        _context.Report($"{Fill.Claim}, {HumanText.Size(Fill.Snapshot.Bytes)}, on {pod.Node}");
+        var files = new NodeVolume(_context.Plan.Run, target, node.Folder, mount is not null);
+        var (state, refused) = await files.StageAsync(node, !Fill.Replaces, cancellationToken);
+        if (state == VolumeScripts.Kept)
+        {
+            return result with { IsKept = true };
+        }
+
+        await (IsHeld ? _hold.ReadAsync(cancellationToken) : RefuseUsedAsync(cancellationToken));
+        // A backup must not take the last snapshot for the current state.
+        await _objects.AnnotateAsync(_hold.Name, new() { ["dr-restore/filled-by"] = $"{_context.Plan.Run}" }, cancellationToken);
+        var old = await files.PlaceAsync(node.Host, cancellationToken);
+        return result with { OldData = [.. old.Select(path => $"{Fill.Claim}:/{Path.GetFileName(path)}")], RefusedAttributes = refused };
+    }
+
+    private async Task<FilledVolume?> ReadRecordAsync(CancellationToken cancellationToken) =>
+        File.Exists(_record) ? JsonSerializer.Deserialize<FilledVolume>(await File.ReadAllBytesAsync(_record, cancellationToken), DrJson.Options) : null;
+
+    /// <returns>The filled volume, if the claim has it. An earlier release gave it the name of the lost one.</returns>
+    private async Task<string?> FindBoundAsync(FilledVolume? filled, CancellationToken cancellationToken) =>
+        filled is not null
+        && await _api.FindAsync(_hold.Name, cancellationToken) is { } claim
+        && claim.TextAt("spec", "volumeName") is { } name
+        && (name == filled.Volume || claim.Annotation(HeldClaims.Refilled) == $"{_context.Plan.Run}")
+            ? name
+            : null;
+
+    private async Task RefuseUsedAsync(CancellationToken cancellationToken) =>
+        VolumesPlanner.RefuseUsed(
+            Fill.Claim,
+            (await ClusterStorage.ReadUsersAsync(_api, Fill.Claim, null, cancellationToken)).Where(pod => pod.Name != _pod.Name)
+        );
+
+    private HostException NotMounted(ClusterPod pod) =>
+        new(
+            $"cannot restore the volume {Fill.Claim}: {pod.Node} has not mounted it for the helper pod {_pod.Name}",
+            $"check that the address of {pod.Node} leads to that node"
+        );
+
+    private void Report(string state) => _context.Report($"{Fill.Claim}: {state}");
+
+    // The claim stays held, and its volume retained, for the next attempt.
     private async Task CleanUpAsync()
     {
         using var limit = new CancellationTokenSource(s_cleanup, _api.Clock);
         try
         {
             await _pod.RequestRemovalAsync(limit.Token);
-            if (IsTemporary)
+            if (IsHeld)
             {
                 await _api.DeleteAsync(_mounted, limit.Token);
             }
@@ -240,17 +237,4 @@ internal sealed class ClaimFill
             // The first error is reported, and a resumed run removes what is left.
         }
     }
-}
-
-/// <param name="Volume">The PersistentVolume that has the files.</param>
-internal sealed record FilledVolume(string Claim, string Volume)
-{
-    /// <summary>The volume held data, so nothing was restored into it.</summary>
-    public bool IsKept { get; init; }
-
-    /// <summary>It is a directory of one node, and has no node affinity.</summary>
-    public bool IsUnpinned { get; init; }
-
-    /// <summary>Each as <c>NAMESPACE/CLAIM:PATH</c>.</summary>
-    public IReadOnlyList<string> OldData { get; init; } = [];
 }

@@ -1,17 +1,23 @@
 using System.Collections.Concurrent;
+using System.Runtime.ExceptionServices;
+using System.Text.Json.Nodes;
 using Dr.Errors;
 using Dr.Findings;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
+using Dr.Json;
 using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Recovery;
 
-/// <summary>Restores the volumes that need a helper pod, a few at a time.</summary>
+/// <summary>Restores the volumes that need a helper pod, a few at a time. One that fails does not interrupt the others.</summary>
 internal sealed class FillAction(VolumeTools tools, RestoreSource.FromPoint source, TargetApi api) : IStepAction
 {
     private const int VolumesAtOnce = 4;
@@ -24,60 +30,90 @@ internal sealed class FillAction(VolumeTools tools, RestoreSource.FromPoint sour
     {
         var (plan, volumes) = (context.Plan, context.Plan.RequiredVolumes);
         using var client = await api.ConnectAsync(cancellationToken);
-        var nodes = new FillNodes(
-            tools,
-            plan.Inventory,
-            await LocalRestic.OpenAsync(tools, source, cancellationToken),
-            await ClusterStorage.ReadAsync(client, needsNodes: true, cancellationToken),
-            cancellationToken
-        );
-        var (filled, findings) = (new ConcurrentBag<FilledVolume>(), new ConcurrentBag<Finding>());
+        var restic = await LocalRestic.OpenAsync(tools, source, cancellationToken);
+        var fills = volumes
+            .Fills.Where(fill => !volumes.IsRebuild || context.Facts<BlockedClaims>(VolumesSteps.Block).Claims.Contains(fill.Claim))
+            .Select(fill => new ClaimFill(client, context, fill))
+            .ToList();
+        var (filled, failures) = (new ConcurrentDictionary<VolumeFill, FilledVolume>(), new ConcurrentDictionary<VolumeFill, DrException>());
+        await EachAsync((claim, stop) => claim.PrepareAsync(stop));
 
-        // If a driver does not run, each of its volumes would wait in turn.
-        var stalled = new ConcurrentDictionary<string, DrException>();
-        await Parallel.ForEachAsync(
-            volumes.Fills.Where(fill =>
-                !volumes.IsRebuild || context.Facts<BlockedClaims>(VolumesSteps.Block).Claims.Contains(fill.Claim)
-            ),
-            new ParallelOptions { MaxDegreeOfParallelism = VolumesAtOnce, CancellationToken = cancellationToken },
-            async (fill, stop) =>
+        var cluster = await ClusterStorage.ReadAsync(client, needsNodes: true, cancellationToken);
+        var nodes = new FillNodes(tools, plan.Inventory, restic, cluster, cancellationToken);
+        var placement = await PlaceAsync(client, plan, cluster, nodes, cancellationToken);
+        var chosen = placement.Choose();
+        await EachAsync(
+            async (claim, stop) =>
             {
-                var storageClass = FillPlanner.ClassOf(fill.Snapshot);
-                try
-                {
-                    filled.Add(
-                        stalled.TryGetValue(storageClass, out var cause)
-                            ? throw new DrException(
-                                ErrorCode.Failed,
-                                $"was not tried, because the cluster did not mount another volume of {storageClass}",
-                                cause.Hint
-                            )
-                            : await new ClaimFill(client, context, fill).RunAsync(nodes, stop)
-                    );
-                }
-                // The run continues unless it would write the workloads. In a rebuild, they wait for a claim that has no volume.
-                catch (DrException exception) when (plan.Claims is null)
-                {
-                    if (
-                        exception.InnerException is TimeoutException
-                        && !volumes.Fills.Any(other =>
-                            FillPlanner.ClassOf(other.Snapshot) == storageClass
-                            && filled.Any(done => done.Claim == other.Claim)
-                        )
-                    )
-                    {
-                        stalled[storageClass] = exception;
-                    }
-
-                    findings.Add(Failed(plan, fill, exception));
-                }
+                RefuseStalled(claim.Fill, failures, filled.Keys);
+                var node = chosen.TryGetValue(claim.Fill.Claim, out var name) ? cluster.Nodes[name] : null;
+                filled[claim.Fill] = await claim.RunAsync(nodes, node, placement.ClassOf(claim.Fill.Claim), stop);
             }
         );
-        return StepOutcome.With(
-            $"{HumanText.Count(filled.Count(volume => !volume.IsKept), "volume")} filled and checked",
-            new FilledVolumes([.. filled]),
-            [.. findings]
-        );
+
+        // The run continues unless it would write workloads. Those that exist wait for their held claims.
+        return plan.KindOfVolumes() == VolumesKind.WithClaims && volumes.Fills.Where(failures.ContainsKey).ToList() is [var first, .. var more]
+            ? throw new DrException(
+                failures[first].Code,
+                failures[first].Message + (more.Count == 0 ? "" : $"; also not restored: {string.Join(", ", more.Select(fill => fill.Claim))}"),
+                failures[first].Hint,
+                failures[first]
+            )
+            : StepOutcome.With(
+                $"{HumanText.Count(filled.Values.Count(volume => !volume.IsKept), "volume")} filled and checked",
+                new FilledVolumes([.. filled.Values]),
+                [.. failures.Select(failure => Failed(plan, failure.Key, failure.Value))]
+            );
+
+        Task EachAsync(Func<ClaimFill, CancellationToken, Task> work) =>
+            Parallel.ForEachAsync(
+                fills.FindAll(claim => !failures.ContainsKey(claim.Fill)),
+                new ParallelOptions { MaxDegreeOfParallelism = VolumesAtOnce, CancellationToken = cancellationToken },
+                async (claim, stop) =>
+                {
+                    try
+                    {
+                        await work(claim, stop);
+                    }
+                    catch (DrException exception)
+                    {
+                        failures[claim.Fill] = exception;
+                    }
+                }
+            );
+    }
+
+    private static async Task<VolumePlacement> PlaceAsync(ApiClient client, RestorePlan plan, ClusterStorage cluster, FillNodes nodes, CancellationToken cancellationToken)
+    {
+        var classes = await client.ListAsync(ApiTypes.StorageClasses, item => item, cancellationToken);
+        return new(plan.RequiredVolumes, plan.Inventory.RequiredVolumes, cluster, nodes.Allowed)
+        {
+            Classes = classes.ToDictionary(item => item.TextAt("metadata", "name")!),
+            Drivers = (
+                from node in await client.ListAsync(ApiTypes.CsiNodes, node => node, cancellationToken)
+                from driver in node.ListAt("spec", "drivers")
+                select (node.TextAt("metadata", "name")!, driver.TextAt("name"))
+            ).ToHashSet(),
+        };
+    }
+
+    // If a driver does not run, each of its volumes would wait in turn.
+    private static void RefuseStalled(VolumeFill fill, IReadOnlyDictionary<VolumeFill, DrException> failures, IEnumerable<VolumeFill> filled)
+    {
+        var storageClass = FillPlanner.ClassOf(fill.Snapshot);
+        if (
+            failures.Any(failure => failure.Value.InnerException is TimeoutException && IsAlike(failure.Key))
+            && !filled.Any(IsAlike)
+        )
+        {
+            throw new DrException(
+                ErrorCode.Failed,
+                $"cannot restore the volume {fill.Claim}: it was not tried, because the cluster did not mount another volume of {storageClass}",
+                "check that the driver of that storage class runs"
+            );
+        }
+
+        bool IsAlike(VolumeFill other) => other.IsNew == fill.IsNew && FillPlanner.ClassOf(other.Snapshot) == storageClass;
     }
 
     private static Finding Failed(RestorePlan plan, VolumeFill fill, DrException error) =>
@@ -89,5 +125,3 @@ internal sealed class FillAction(VolumeTools tools, RestoreSource.FromPoint sour
             $"{error.Hint}; then run `dr-restore resume {plan.Run}`"
         );
 }
-
-internal sealed record FilledVolumes(IReadOnlyList<FilledVolume> Volumes);

@@ -39,22 +39,6 @@ internal static class FillCheck
                 found => found is null || IsBound(found),
                 cancellationToken
             );
-            if (
-                IsBound(claim)
-                && claim.TextAt("spec", "volumeName") is { } bound
-                && fills.Any(planned => planned.Mode == FillMode.NewClaim)
-            )
-            {
-                var unmarked = new JsonObject
-                {
-                    ["metadata"] = new JsonObject
-                    {
-                        ["annotations"] = new JsonObject { [PlannedClaim.ReservedBy] = null },
-                    },
-                };
-                await client.PatchAsync(VolumeObjects.NameOf(bound), unmarked, cancellationToken);
-            }
-
             if (!IsBound(claim) || claim.TextAt("spec", "volumeName") != filled.Volume)
             {
                 findings.Add(NotBound(snapshot, filled));
@@ -62,9 +46,9 @@ internal static class FillCheck
             else if (filled.IsKept)
             {
                 // A new volume that holds data may be another application's.
-                var hasSurvived =
-                    fill.Mode == FillMode.ExistingClaim && context.Plan.RequiredVolumes.KeepsFiles && !fill.IsRecreated;
-                findings.Add(ClaimTargets.Kept(snapshot.Name, $"the volume {filled.Volume} holds data", hasSurvived));
+                var hasSurvived = fill is { IsNew: false, IsRecreated: false } && context.Plan.RequiredVolumes.KeepsFiles && !filled.IsUnread;
+                var why = filled.IsUnread ? "can be mounted, but Dr could not log in to its node to read it" : "holds data";
+                findings.Add(ClaimTargets.Kept(snapshot.Name, $"the volume {filled.Volume} {why}", hasSurvived));
             }
             else
             {
@@ -72,6 +56,7 @@ internal static class FillCheck
                 findings.AddRange(
                     snapshot is { IsStale: false, IsIncomplete: false } ? [] : [PlaceAction.Partial(snapshot)]
                 );
+                findings.AddRange(NodeVolume.Lacks(snapshot, filled.RefusedAttributes));
                 findings.AddRange(filled.IsUnpinned ? [ClaimFiles.Unpinned(snapshot)] : []);
             }
         }

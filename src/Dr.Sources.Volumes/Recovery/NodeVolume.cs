@@ -1,5 +1,7 @@
+using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Recovery;
+using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Restic;
@@ -27,10 +29,19 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
             isKubeletMount ? "yes" : "",
         ];
 
+    public static IEnumerable<Finding> Lacks(VolumeSnapshot snapshot, IEnumerable<string> attributes) =>
+        attributes.Select(attribute => new Finding(
+            Severity.Warning,
+            Codes.Volumes.Partial,
+            snapshot.Name,
+            $"some of its files lack the extended attribute {attribute}, because the target does not accept its value",
+            "check that the application may use its files"
+        ));
+
     /// <param name="keep">Whether a volume that holds data is left as it is.</param>
-    /// <returns>A constant of <see cref="VolumeScripts"/>.</returns>
+    /// <returns>A constant of <see cref="VolumeScripts"/>, and the extended attributes that the file system has not accepted.</returns>
     /// <exception cref="HostException">The files cannot be restored.</exception>
-    public async Task<string> StageAsync(NodeRestic node, bool keep, CancellationToken cancellationToken)
+    public async Task<(string State, string[] Refused)> StageAsync(NodeRestic node, bool keep, CancellationToken cancellationToken)
     {
         // A restore may have no write access to the store, so it cannot keep a prune from repacking the data.
         for (var attempt = 1; ; attempt++)
@@ -38,7 +49,8 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
             var indexes = await node.Files.ListAsync(ResticFile.Index, cancellationToken);
             try
             {
-                return await StageOnceAsync(node, keep, cancellationToken);
+                var words = (await StageOnceAsync(node, keep, cancellationToken)).Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries);
+                return (words.FirstOrDefault(""), [.. words.Skip(1)]);
             }
             catch (HostException) when (attempt < MaxAttempts)
             {

@@ -2,10 +2,11 @@ using System.Text.Json.Nodes;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Json;
+using Dr.Sources.Volumes.Cluster;
 
 namespace Dr.Sources.Volumes.Recovery;
 
-/// <summary>Deletes and creates PersistentVolume objects under a claim that stays, without touching their storage.</summary>
+/// <summary>Deletes, creates and changes PersistentVolumes and claims, without touching their storage.</summary>
 /// <param name="folder">Keeps each original object, from which an interrupted change continues.</param>
 internal sealed class VolumeObjects(ApiClient api, string folder)
 {
@@ -18,17 +19,17 @@ internal sealed class VolumeObjects(ApiClient api, string folder)
     /// <param name="claim"><c>NAMESPACE/CLAIM</c>.</param>
     public static ObjectName ClaimOf(string claim) => new(ApiTypes.Claims, claim.Split('/')[0], claim.Split('/')[1]);
 
-    public Task SaveAsync(JsonObject volume, CancellationToken cancellationToken) =>
+    public Task SaveAsync(ObjectName name, JsonObject content, CancellationToken cancellationToken) =>
         new LocalHost("this machine", api.Clock).PutAsync(
-            FileOf(volume.TextAt("metadata", "name")!),
-            new MemoryStream(DrJson.ToBytes(volume)),
+            FileOf(name),
+            new MemoryStream(DrJson.ToBytes(content)),
             cancellationToken
         );
 
     /// <returns>Null if it was not saved.</returns>
-    public async Task<JsonObject?> ReadSavedAsync(string volume, CancellationToken cancellationToken) =>
-        File.Exists(FileOf(volume))
-            ? JsonNode.Parse(await File.ReadAllBytesAsync(FileOf(volume), cancellationToken))!.AsObject()
+    public async Task<JsonObject?> ReadSavedAsync(ObjectName name, CancellationToken cancellationToken) =>
+        File.Exists(FileOf(name))
+            ? JsonNode.Parse(await File.ReadAllBytesAsync(FileOf(name), cancellationToken))!.AsObject()
             : null;
 
     /// <summary>A provisioner deletes storage only for a released volume, so a volume that is bound or retained keeps its data.</summary>
@@ -50,21 +51,22 @@ internal sealed class VolumeObjects(ApiClient api, string folder)
         }
     }
 
-    /// <param name="volume">As a server has returned it. Is modified.</param>
-    public Task CreateAsync(JsonObject volume, CancellationToken cancellationToken)
+    /// <param name="content">May be as a server has returned it. Is modified.</param>
+    public Task CreateAsync(ObjectName name, JsonObject content, CancellationToken cancellationToken)
     {
-        volume.Remove("status");
-        volume.RemoveWithin(
-            "metadata",
-            "uid",
-            "resourceVersion",
-            "creationTimestamp",
-            "managedFields",
-            "deletionTimestamp",
-            "deletionGracePeriodSeconds"
-        );
-        return api.CreateAsync(ApiTypes.Volumes, null, DrJson.ToBytes(volume), ApiWrite.Plain, cancellationToken);
+        content.Remove("status");
+        content.RemoveWithin("metadata", "uid", "resourceVersion", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds");
+        (content["apiVersion"], content["kind"]) = (name.Type.ApiVersion, name.Type.Kind);
+        (content["metadata"] ??= new JsonObject())["name"] = name.Name;
+        return api.CreateAsync(name.Type, name.Namespace, DrJson.ToBytes(content), ApiWrite.Plain, cancellationToken);
     }
+
+    /// <param name="annotations">A null value removes one.</param>
+    public Task AnnotateAsync(ObjectName name, JsonObject annotations, CancellationToken cancellationToken) =>
+        api.PatchAsync(name, new { Metadata = new { Annotations = annotations } }, cancellationToken);
+
+    public Task RetainAsync(string volume, CancellationToken cancellationToken) =>
+        api.PatchAsync(NameOf(volume), new { Spec = new { PersistentVolumeReclaimPolicy = "Retain" } }, cancellationToken);
 
     public async Task<List<ObjectName>> ListAttachmentsAsync(string volume, CancellationToken cancellationToken) =>
         [
@@ -80,22 +82,6 @@ internal sealed class VolumeObjects(ApiClient api, string folder)
             ).OfType<ObjectName>(),
         ];
 
-    /// <summary>A claim is Lost while its volume is gone. A change to it makes the controller bind it again at once.</summary>
-    /// <param name="annotation">Says what has changed.</param>
-    public async Task RebindAsync(
-        ObjectName claim,
-        string volume,
-        (string Key, string Value) annotation,
-        CancellationToken cancellationToken
-    )
-    {
-        if ((await api.FindAsync(claim, cancellationToken)).TextAt("spec", "volumeName") == volume)
-        {
-            var annotations = new Dictionary<string, string> { [annotation.Key] = annotation.Value };
-            await api.PatchAsync(claim, new { Metadata = new { Annotations = annotations } }, cancellationToken);
-            await AwaitAsync(claim, found => found.TextAt("status", "phase") != "Lost", cancellationToken);
-        }
-    }
 
     /// <summary>Waits for the volume controller.</summary>
     public Task<JsonObject?> AwaitAsync(
@@ -109,5 +95,6 @@ internal sealed class VolumeObjects(ApiClient api, string folder)
             cancellationToken
         );
 
-    private string FileOf(string volume) => Path.Combine(folder, $"volume-{volume}.json");
+    private string FileOf(ObjectName name) =>
+        Path.Combine(folder, name.Namespace is null ? $"volume-{name.Name}.json" : $"{HelperPod.NameOf("claim-", $"{name}")}.json");
 }

@@ -28,17 +28,31 @@ internal static class VolumeScripts
 
             """;
 
-    /// <summary>Further parameters: <c>SNAPSHOT:PARENT</c>, and <c>keep</c> to leave a directory that holds data.</summary>
+    /// <summary>
+    /// Further parameters: <c>SNAPSHOT:PARENT</c>, and <c>keep</c> to leave a directory that holds data. Prints the state, and then the
+    /// extended attributes that could not be set.
+    /// </summary>
+    /// <remarks>
+    /// restic fails if it cannot set an attribute, or cannot remove one that the file system adds, such as <c>system.nfs4_acl</c>. It is
+    /// then run again without that attribute, which reads the restored files instead of the repository.
+    /// </remarks>
     public const string Stage =
         Places
         + """
             [ ! -e "$marker" ] || { echo 'placed'; exit; }
-            [ ! -e "$stage/staged" ] || { echo 'staged'; exit; }
+            [ ! -e "$stage/staged" ] || { echo 'staged'; cat "$stage/staged"; exit; }
             if [ "$2" = keep ] && has_data; then rm -rf "$stage"; echo 'kept'; exit; fi
+            [ -z "$kubelet" ] || for other in "$path"/.dr-restore-*; do [ -e "$other/staged" ] || [ "$other" = "$stage" ] || rm -rf "$other"; done
             (umask 022; mkdir -p "${stage%/*}/" && umask 077 && mkdir -p "$stage") || exit 1
-            stock restore "$1" --target "$stage/files" --sparse --verify >/dev/null && [ -d "$new" ] && { sync -f "$stage" 2>/dev/null || sync; } &&
-              true >"$stage/staged" || { rm -rf "$stage"; exit 1; }
-            echo 'staged'
+            refused() { sed -n "s/.*: xattr\.L$1 .* \([A-Za-z0-9_.-]*\): [a-z /]*\$/\2/p" "$work/errors" | sort -u; }
+            set -- "$1"; lacking=
+            until stock restore "$@" --target "$stage/files" --sparse --verify >/dev/null 2>"$work/errors"; do
+              count=$# lacking="$lacking $(refused '\(Set\)')"
+              for attribute in $(refused '\(Set\|Remove\)'); do set -- "$@" "--exclude-xattr=$attribute"; done
+              [ $# -gt $count ] && [ $# -le 20 ] || { sed -n '1p; $p' "$work/errors" >&2; rm -rf "$stage"; exit 1; }
+            done
+            [ -d "$new" ] && { sync -f "$stage" 2>/dev/null || sync; } && printf '%s\n' "$lacking" >"$stage/staged" || { rm -rf "$stage"; exit 1; }
+            printf 'staged %s\n' "$lacking"
             """;
 
     /// <summary>Prints where the old data is, if there was any.</summary>

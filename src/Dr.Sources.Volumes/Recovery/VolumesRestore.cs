@@ -99,7 +99,7 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
                     : [.. volumes.Targets.Select(target => target.Host).Distinct()],
         };
 
-        IReadOnlyList<VolumeSnapshot> Chosen() => VolumesPlanner.Choose(inventory.RequiredVolumes, captured);
+        IReadOnlyList<VolumeSnapshot> Chosen() => VolumeSelection.Choose(inventory.RequiredVolumes, captured);
     }
 
     public IReadOnlyList<IStepAction> Actions(RestorePlan plan, RestoreSource source)

@@ -1,0 +1,50 @@
+using System.Text.Json.Nodes;
+using Dr.Errors;
+using Dr.Findings;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.Wording;
+using Dr.Json;
+using Dr.Recovery;
+using Dr.Recovery.Running;
+
+namespace Dr.Modules.Restores;
+
+/// <summary>
+/// A held claim exists, so a provisioner sees its name and annotations. It is marked as bound and names no volume, so Kubernetes calls
+/// it Lost: no controller binds it, and no pod can mount it, until the restore names its volume. Pure.
+/// </summary>
+public static class HeldClaims
+{
+    /// <summary>On a held claim: the run that is to bind it.</summary>
+    public const string HeldBy = "dr-restore/held-by";
+
+    /// <summary>On a volume while a temporary claim has it: the held claim, as <c>NAMESPACE/CLAIM</c>.</summary>
+    public const string LentBy = "dr-restore/lent-by";
+
+    /// <summary>On a claim whose storage was lost: the run that gave it a new volume.</summary>
+    public const string Refilled = "dr-restore/refilled";
+
+    public const string BindCompleted = "pv.kubernetes.io/bind-completed";
+    public const string SelectedNode = "volume.kubernetes.io/selected-node";
+
+    /// <summary>With these on a claim that names no volume, a provisioner creates one at once.</summary>
+    public static readonly string[] ProvisionerAnnotations =
+    [
+        "volume.beta.kubernetes.io/storage-provisioner",
+        "volume.kubernetes.io/storage-provisioner",
+    ];
+
+    public static bool IsHeld(JsonObject? claim) =>
+        claim.Annotation(HeldBy) is not null && claim.TextAt("spec", "volumeName") is null;
+
+    /// <param name="claim">About to be created. Is modified.</param>
+    public static void Hold(JsonObject claim, RunId run)
+    {
+        var metadata = claim.ObjectAt("metadata")!;
+        claim.ObjectAt("spec")!.Remove("volumeName");
+        metadata.RemoveWithin("annotations", [.. ProvisionerAnnotations, SelectedNode]);
+        var annotations = metadata["annotations"] ??= new JsonObject();
+        (annotations[BindCompleted], annotations[HeldBy]) = ("yes", $"{run}");
+    }
+}

@@ -1,0 +1,93 @@
+using System.Text.Json.Nodes;
+using Dr.Errors;
+using Dr.Findings;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.Wording;
+using Dr.Json;
+using Dr.Modules.Restores;
+using Dr.Recovery;
+using Dr.Recovery.Running;
+using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Planning;
+using Dr.Sources.Volumes.Restic;
+
+namespace Dr.Sources.Volumes.Recovery;
+
+/// <summary>Deals with other objects that point at a claim's storage, because deleting one of them would delete the restored files.</summary>
+/// <param name="claim"><c>NAMESPACE/CLAIM</c>.</param>
+internal sealed class OtherRecords(ApiClient api, VolumeObjects objects, string claim)
+{
+    /// <summary>Removes the objects of the claim's earlier volumes that have the same storage. They are kept in the run's folder.</summary>
+    /// <returns>The error if the storage is also that of another volume; otherwise null.</returns>
+    public async Task<DrException?> FindSharingAsync(string name, CancellationToken cancellationToken)
+    {
+        var volumes = await api.ListAsync(ApiTypes.Volumes, volume => new ClusterVolume(volume), cancellationToken);
+        var own = volumes.FirstOrDefault(volume => volume.Volume == name);
+        var sharing = volumes.Where(volume => volume != own && own?.Covers(volume) == true).ToList();
+        if (sharing.Find(volume => !IsEarlier(volume.Content)) is { } other)
+        {
+            return new DrException(
+                ErrorCode.Failed,
+                $"will not restore the volume {claim}: it has the same storage as the PersistentVolume {other.Volume} of {OwnerOf(other.Content) ?? "no claim"}",
+                "make the storage class give each claim a path of its own, or choose another class with --storage-class"
+            );
+        }
+
+        foreach (var earlier in sharing)
+        {
+            await objects.SaveAsync(VolumeObjects.NameOf(earlier.Volume), earlier.Content, cancellationToken);
+            await objects.DeleteAsync(VolumeObjects.NameOf(earlier.Volume), cancellationToken);
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Deleting a Longhorn volume deletes the PersistentVolume and the claim that its status names. Longhorn corrects that status only if
+    /// it is running when the PersistentVolume is deleted. This makes the same correction.
+    /// </summary>
+    /// <param name="volume">The PersistentVolume that has the files.</param>
+    public async Task DetachLonghornAsync(string volume, CancellationToken cancellationToken)
+    {
+        var handle = (await api.FindAsync(VolumeObjects.NameOf(volume), cancellationToken)).TextAt("spec", "csi", "volumeHandle");
+        foreach (var (name, status) in await ListLonghornAsync(cancellationToken))
+        {
+            var namesVolume = status.TextAt("pvName") == volume;
+            var namesClaim = $"{status.TextAt("namespace")}/{status.TextAt("pvcName")}" == claim && string.IsNullOrEmpty(status.TextAt("lastPVCRefAt"));
+            if (name.Name != handle && (namesVolume || namesClaim))
+            {
+                var correction = new JsonObject { ["lastPVCRefAt"] = $"{api.Clock.GetUtcNow().UtcDateTime:s}Z" };
+                if (namesVolume)
+                {
+                    (correction["pvName"], correction["pvStatus"]) = ("", "");
+                }
+
+                var patch = DrJson.ToBytes(new { Status = new { KubernetesStatus = correction } });
+                await api.MergeAsync(name, patch, new ApiWrite { Subresource = "status" }, cancellationToken);
+            }
+        }
+    }
+
+    private async Task<IReadOnlyList<(ObjectName Name, JsonNode? Status)>> ListLonghornAsync(CancellationToken cancellationToken)
+    {
+        const string Group = "longhorn.io";
+        var groups = await api.GetJsonAsync("list the API groups", "/apis", cancellationToken);
+        if (groups.ListAt("groups").FirstOrDefault(group => group.TextAt("name") == Group).TextAt("preferredVersion", "version") is not { } version)
+        {
+            return [];
+        }
+
+        var type = new ResourceType(Group, version, "Volume", "volumes", IsNamespaced: true);
+        return await api.ListAsync(type, found => (ObjectName.Of(type, found), found.At("status", "kubernetesStatus")), cancellationToken);
+    }
+
+    // The caller's volume is bound or borrowed, so another one of the same claim has no user.
+    private bool IsEarlier(JsonObject volume) =>
+        OwnerOf(volume) == claim && volume.TextAt("spec", "persistentVolumeReclaimPolicy") == "Retain";
+
+    private static string? OwnerOf(JsonObject volume) =>
+        volume.Annotation(HeldClaims.LentBy)
+        ?? (volume.At("spec", "claimRef") is { } owner ? $"{owner.TextAt("namespace")}/{owner.TextAt("name")}" : null);
+}
