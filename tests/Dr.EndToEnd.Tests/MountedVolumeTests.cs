@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Dr.EndToEnd.Tests.Kit;
-using Dr.Testing;
 
 namespace Dr.EndToEnd.Tests;
 
@@ -39,12 +38,11 @@ public sealed class MountedVolumeTests : IAsyncDisposable
         );
         Assert.Equal((photos, newer), await DigestsAsync("media"));
 
-        // A killed run leaves volumes that are reserved for the copy's claims.
+        // A killed run leaves the copy's claims held, and a new run takes them over.
         await _site.KillAfterAsync(
             "dr-restore restore namespace/media --from latest --as copy --kubeconfig admin.conf --yes",
-            "volumes/fill"
+            "objects/claims"
         );
-        await _site.KubectlAsync("delete", "namespace", "copy", "--ignore-not-found");
         Assert.Equal(
             ["media/archive reached", "media/photos reached"],
             (await RowsAsync(0, "restore namespace/media --from latest --as copy")).Order()
@@ -104,11 +102,14 @@ public sealed class MountedVolumeTests : IAsyncDisposable
     public async Task A_rebuild_refills_lost_storage_once_its_driver_runs_and_leaves_surviving_storage_untouched()
     {
         await _site.CreateAsync("1");
+        await _site.KeepRecordsAsync();
         string photos,
-            newer;
+            newer,
+            record;
         using (_site.StartDriver())
         {
             (photos, _) = await FillAsync();
+            record = await _site.RecordOfAsync("media", "photos");
             await _site.ProtectAsync();
             newer = await InVolumeAsync("media", "archive", $"echo newer >files/late; sync -f .; {Digest}");
             await _site.LoseAsync(2);
@@ -152,6 +153,7 @@ public sealed class MountedVolumeTests : IAsyncDisposable
 
         Assert.Equal(["default/data-db-0 reached", "media/photos reached", "media/archive kept"], Rows(report));
         Assert.Empty(KubeadmSite.Problems(report));
+        await _site.DeleteRecordAsync(record);
         Assert.Equal((photos, newer), await DigestsAsync("media", machine: 2));
     }
 

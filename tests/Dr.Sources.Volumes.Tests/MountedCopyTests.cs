@@ -1,4 +1,3 @@
-using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Sources.Volumes.Tests;
@@ -118,15 +117,70 @@ public sealed class MountedCopyTests(SharedApiServer servers) : IAsyncLifetime
         }
     }
 
+    [Theory, Slow]
+    [InlineData("deployment", "scale deploy/job --replicas=1", "scale deploy/job --replicas=0")]
+    [InlineData(
+        "cronjob",
+        """patch cronjob/job --subresource=status -p {"status":{"lastScheduleTime":"2026-01-01T00:00:00Z"}}"""
+    )]
+    [InlineData("cronjob", "create job manual --from=cronjob/job")]
+    [InlineData("cronjob", "annotate pvc/data dr-restore/filled-by=run")]
+    public async Task The_snapshot_of_an_unused_claim_is_current_only_if_nothing_can_have_written_since(
+        string kind,
+        params string[] run
+    )
+    {
+        const string Template =
+            "template: {metadata: {labels: {app: job}}, spec: {restartPolicy: POLICY, containers: [{name: main, image: none, volumeMounts: [{name: data, mountPath: /data}]}], volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]}}";
+        _fixture.Programs.Write(
+            "workload.yaml",
+            kind == "cronjob"
+                ? $"apiVersion: batch/v1\nkind: CronJob\nmetadata: {{name: job}}\nspec: {{schedule: '@weekly', jobTemplate: {{spec: {{{Template.Replace("POLICY", "Never", StringComparison.Ordinal)}}}}}}}"
+                : $"apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: job}}\nspec: {{replicas: 0, selector: {{matchLabels: {{app: job}}}}, {Template.Replace("POLICY", "Always", StringComparison.Ordinal)}}}"
+        );
+        await _fixture.KubectlAsync($"-n {_fixture.Space} create -f {_fixture.PathOf("workload.yaml")}");
+
+        // A pod that may write can do so after the copy.
+        await CopyThroughPodAsync(isReadOnly: false);
+        await _fixture.RunAsync(3, "dr-service backup production");
+
+        await CopyThroughPodAsync(isReadOnly: true);
+        await _fixture.BackUpAsync();
+        Assert.DoesNotContain(
+            "no pod has it mounted",
+            (await _fixture.Programs.RunAsync(Service.ServiceProgram.RunAsync, ["check"])).Out,
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            "random",
+            (await _fixture.RunAsync(0, $"dr-restore ls latest {Volume}")).Out,
+            StringComparison.Ordinal
+        );
+
+        foreach (var command in run)
+        {
+            await _fixture.KubectlAsync($"-n {_fixture.Space} {command}");
+        }
+        await _fixture.RunAsync(3, "dr-service backup production");
+
+        async Task CopyThroughPodAsync(bool isReadOnly)
+        {
+            await StartPodAsync("user", "a", isReadOnly);
+            await _fixture.BackUpAsync();
+            await _fixture.ShellAsync("umount --quiet kubelet/pods/*/volumes/*/*/mount || true");
+            await _fixture.DeleteAsync("pod/user");
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _fixture.ShellAsync("umount --quiet kubelet/pods/*/volumes/*/*/mount || true");
         _fixture.Dispose();
     }
 
-    private async Task StartPodAsync(string pod, string node)
+    private async Task StartPodAsync(string pod, string node, bool isReadOnly = false)
     {
-        await _fixture.UseAsync("data", node, pod);
+        await _fixture.UseAsync("data", node, pod, isReadOnly);
         var uid = await _fixture.KubectlAsync($"-n {_fixture.Space} get pod {pod} -o jsonpath={{.metadata.uid}}");
         var point = $"kubelet/pods/{uid}/volumes/kubernetes.io~csi/{_fixture.Space}-data/mount";
         await _fixture.ShellAsync($"mkdir -p {point}; mount --bind data {point}");

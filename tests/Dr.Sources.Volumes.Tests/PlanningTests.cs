@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
 using Dr.Errors;
-using Dr.Findings;
 using Dr.Modules.Restores;
 using Dr.Randomness;
 using Dr.Recovery;
+using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Proving;
@@ -50,15 +50,15 @@ public sealed class PlanningTests
     }
 
     [Theory]
-    [InlineData(ClaimBinding.Reattach, true, true, Severity.Notice)]
-    [InlineData(ClaimBinding.Reattach, true, false, Severity.Warning)]
-    [InlineData(ClaimBinding.Reattach, false, true, Severity.Warning)]
-    [InlineData(ClaimBinding.Create, false, true, Severity.Warning)]
-    public void A_mounted_volume_is_kept_only_if_it_has_survived_and_is_not_to_be_overwritten(
+    [InlineData(ClaimBinding.Reattach, true, true, false)]
+    [InlineData(ClaimBinding.Reattach, true, false, false)]
+    [InlineData(ClaimBinding.Reattach, false, true, true)]
+    [InlineData(ClaimBinding.Create, false, true, false)]
+    public void A_retained_volume_is_mounted_before_it_counts_as_kept(
         ClaimBinding binding,
         bool hasSurvived,
         bool keepsFiles,
-        Severity expected
+        bool isDoubtful
     )
     {
         var claim = new PlannedClaim("shop/a", "shop/a", binding, "a")
@@ -69,9 +69,37 @@ public sealed class PlanningTests
                 .AsObject(),
         };
 
-        var plan = ClaimTargets.Plan(new() { KeepsFiles = keepsFiles }, [(claim, Snapshot("a", "old"))], null!, []);
+        var plan = ClaimTargets.Plan(
+            new() { KeepsFiles = keepsFiles },
+            [(claim, Snapshot("a", "old"))],
+            new([], new Dictionary<string, JsonObject>(), []),
+            []
+        );
 
-        Assert.Equal(("volumes.kept", expected), (Assert.Single(plan.Skipped).Code, plan.Skipped[0].Severity));
+        var fill = Assert.Single(plan.Fills);
+        Assert.Equal(
+            (FillMode.RetainedStorage, "a", !keepsFiles, isDoubtful),
+            (fill.Mode, fill.Volume, fill.Replaces, fill.IsRecreated)
+        );
+        Assert.Empty(plan.Skipped);
+    }
+
+    [Theory]
+    [InlineData("""{"nfs": {"server": "s", "path": "/x/a/"}}""", true)]
+    [InlineData("""{"nfs": {"server": "s", "path": "/x/a/inner"}}""", true)]
+    [InlineData(
+        """{"csi": {"driver": "nfs", "volumeHandle": "1", "volumeAttributes": {"server": "s", "share": "/x", "subdir": "a"}}}""",
+        true
+    )]
+    [InlineData("""{"nfs": {"server": "s", "path": "/x"}}""", false)]
+    [InlineData("""{"nfs": {"server": "s", "path": "/x/ab"}}""", false)]
+    [InlineData("""{"nfs": {"server": "t", "path": "/x/a"}}""", false)]
+    [InlineData("""{"hostPath": {"path": "/x/a"}}""", false)]
+    public void A_volume_shares_its_storage_with_one_in_the_same_directory_or_below(string other, bool expected)
+    {
+        static ClusterVolume Volume(string spec) => new(new JsonObject { ["spec"] = JsonNode.Parse(spec) });
+
+        Assert.Equal(expected, Volume("""{"nfs": {"server": "s", "path": "/x/a"}}""").Covers(Volume(other)));
     }
 
     [Theory]
@@ -108,7 +136,7 @@ public sealed class PlanningTests
         Assert.Equal(
             expected,
             string.Concat(
-                VolumesPlanner
+                VolumeSelection
                     .Choose(new() { Select = [entry] }, [Snapshot("a", "old"), Snapshot("b", "old")])
                     .Select(snapshot => snapshot.Volume)
             )
@@ -174,7 +202,7 @@ public sealed class PlanningTests
         Assert.Equal(isComplete, ResticOutput.IsComplete(new(ResticOutput.SomeFilesUnread, "", output)));
     }
 
-    private static VolumeSnapshot Snapshot(string name, string node) =>
+    internal static VolumeSnapshot Snapshot(string name, string node) =>
         new()
         {
             Name = $"shop/{name}",

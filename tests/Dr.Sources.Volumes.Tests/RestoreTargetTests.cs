@@ -1,4 +1,3 @@
-using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Sources.Volumes.Tests;
@@ -101,5 +100,35 @@ public sealed class RestoreTargetTests(SharedApiServer servers)
 
         var finding = Assert.Single(run.Json["findings"]!.AsArray(), finding => $"{finding!["code"]}" == code);
         Assert.Equal(["objects reached", $"{finding!["subject"]} notRestored"], VolumeFixture.Rows(run));
+    }
+
+    [Fact, Slow]
+    public async Task A_released_volume_that_has_a_claim_again_is_restored_by_its_name_while_no_pod_uses_it()
+    {
+        using var fixture = await VolumeFixture.StartAsync(servers);
+        var volume = $"{fixture.Space}-data";
+        fixture.Programs.Reconfigure("include: [", $"include: [{{volume: {volume}}}, ");
+        await fixture.AddAsync("data");
+        await fixture.DeleteAsync("pvc/data");
+        var captured = await fixture.DigestAsync("data");
+        await fixture.BackUpAsync();
+        await fixture.AddAsync("data");
+        await fixture.UseAsync("data");
+        const string Run = "dr-restore run latest --inventory inventory.yaml --only volumes --yes";
+
+        Assert.Contains(
+            "used by the pod",
+            $"{await fixture.RunAsync(1, $"{Run} --select pv/{volume}")}",
+            StringComparison.Ordinal
+        );
+        await fixture.DeleteAsync("pod/user");
+        Assert.Contains(
+            $"--select PersistentVolume/{volume}",
+            $"{await fixture.RunAsync(1, Run)}",
+            StringComparison.Ordinal
+        );
+        await fixture.RunAsync(0, $"{Run} --select pv/{volume}");
+
+        Assert.Equal(captured, await fixture.DigestAsync("data"));
     }
 }

@@ -131,11 +131,14 @@ internal sealed class VolumeFixture : IDisposable
     }
 
     /// <summary>Adds a pod that never runs.</summary>
-    public Task UseAsync(string claim, string node = "a", string pod = "user") =>
+    public Task UseAsync(string claim, string node = "a", string pod = "user", bool isReadOnly = false) =>
         ApplyAsync(
             $$"""
             kind: Pod, metadata: {name: {{pod}}, namespace: {{Space}} },
-              spec: {serviceAccountName: user, nodeName: {{Space}}-{{node}}, containers: [{name: main, image: none}], volumes: [{name: data, persistentVolumeClaim: {claimName: {{claim}} } }]}
+              spec: {serviceAccountName: user, nodeName: {{Space}}-{{node}}, containers: [{name: main, image: none, volumeMounts: [{name: data, mountPath: /data}]}],
+              volumes: [{name: data, persistentVolumeClaim: {claimName: {{claim}}, readOnly: {{(
+                isReadOnly ? "true" : "false"
+            )}} } }]}
             """
         );
 

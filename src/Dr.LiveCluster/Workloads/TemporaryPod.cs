@@ -102,7 +102,10 @@ public sealed record TemporaryPod(ObjectName Name, string Container, string Imag
             },
             Volumes = Claim is null
                 ? null
-                : new[] { new { Name = "data", PersistentVolumeClaim = new { ClaimName = Claim, ReadOnly = IsReadOnly } } },
+                : new[]
+                {
+                    new { Name = "data", PersistentVolumeClaim = new { ClaimName = Claim, ReadOnly = IsReadOnly } },
+                },
             Containers = new[] { ContainerSpec() },
         };
 

@@ -1,12 +1,6 @@
 using System.Text.Json.Nodes;
-using Dr.Errors;
-using Dr.Findings;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Infrastructure.Wording;
-using Dr.Json;
 using Dr.Recovery;
-using Dr.Recovery.Running;
 
 namespace Dr.Modules.Restores;
 
@@ -22,8 +16,14 @@ public static class HeldClaims
     /// <summary>On a volume while a temporary claim has it: the held claim, as <c>NAMESPACE/CLAIM</c>.</summary>
     public const string LentBy = "dr-restore/lent-by";
 
-    /// <summary>On a claim whose storage was lost: the run that gave it a new volume.</summary>
-    public const string Refilled = "dr-restore/refilled";
+    /// <summary>On a claim: the run that gave it a new volume with stored files.</summary>
+    public const string RefilledBy = "dr-restore/refilled-by";
+
+    /// <summary>On a claim: the last run that wrote its files.</summary>
+    public const string FilledBy = "dr-restore/filled-by";
+
+    /// <summary>On a held claim: the volume that was provisioned for it.</summary>
+    public const string OwnVolume = "dr-restore/volume";
 
     public const string BindCompleted = "pv.kubernetes.io/bind-completed";
     public const string SelectedNode = "volume.kubernetes.io/selected-node";

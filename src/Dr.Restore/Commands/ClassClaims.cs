@@ -1,15 +1,8 @@
-using System.Text.Json.Nodes;
 using Dr.Errors;
-using Dr.Findings;
 using Dr.History.Browsing;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Infrastructure.Wording;
-using Dr.Json;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
-using Dr.Recovery;
-using Dr.Recovery.Running;
 
 namespace Dr.Restore.Commands;
 
@@ -41,7 +34,11 @@ internal static class ClassClaims
 
         IEnumerable<ItemPath> Of(string name) =>
             claims.Contains(name)
-                ? claims[name].Select(claim => new ItemPath(RestoreParts.Objects, $"{claim.Type.Kind}/{claim.Namespace}/{claim.Name}"))
+                ? claims[name]
+                    .Select(claim => new ItemPath(
+                        RestoreParts.Objects,
+                        $"{claim.Type.Kind}/{claim.Namespace}/{claim.Name}"
+                    ))
                 : throw new DrException(
                     ErrorCode.Usage,
                     $"cannot refill the storage class {name}: the cluster has no bound claim of it",

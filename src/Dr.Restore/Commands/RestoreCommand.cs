@@ -51,7 +51,8 @@ internal sealed class RestoreCommand : DrCommand
 
     private readonly Option<bool> _refill = new("--refill")
     {
-        Description = "give the claims new volumes with the stored files, because their storage is lost; storageclass/NAME selects all claims of a class",
+        Description =
+            "give the claims new volumes with the stored files, because their storage is lost; storageclass/NAME selects all claims of a class",
     };
     private readonly Option<string[]> _storageClasses = new("--storage-class")
     {
@@ -231,7 +232,9 @@ internal sealed class RestoreCommand : DrCommand
         {
             invocation.Note($"target: the context {target.Context} of {target.Kubeconfig}");
             items = [.. items.Select(item => _what.Complete(invocation, item, target.Namespace, history!.Types))];
-            items = invocation.Value(_refill) ? await ClassClaims.ExpandAsync(items, target, invocation.Clock, cancellationToken) : items;
+            items = invocation.Value(_refill)
+                ? await ClassClaims.ExpandAsync(items, target, invocation.Clock, cancellationToken)
+                : items;
         }
 
         var options = new ItemRequest(items.ToLookup(item => item.Part, item => item.Name), cluster.Sources)

@@ -9,7 +9,7 @@ namespace Dr.Sources.Kubernetes.Comparison;
 /// </summary>
 public static class ClusterSpecificFields
 {
-    private const string Binding = "pv.kubernetes.io/";
+    private static readonly string[] s_binding = ["pv.kubernetes.io/", "dr-restore/"];
     private static readonly string[] s_claim = ["uid", "resourceVersion"];
 
     /// <param name="running">The object in the target.</param>
@@ -33,7 +33,10 @@ public static class ClusterSpecificFields
 
         if (running.ObjectAt("metadata", "annotations") is { } annotations)
         {
-            var binding = annotations.Select(entry => entry.Key).Where(key => key.StartsWith(Binding)).ToList();
+            var binding = annotations
+                .Select(entry => entry.Key)
+                .Where(key => s_binding.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal)))
+                .ToList();
             if (binding.Count > 0)
             {
                 var metadata = captured.ObjectAt("metadata")!;

@@ -30,10 +30,7 @@ public static class ObjectsPlanner
             .. inventory.Kind.ChangesOnlySelection ? Targeted(inventory, selection!) : Decisions(inventory),
             .. plan.Claims?.Select(Bound) ?? [],
         ];
-        return plan.With(decisions, ObjectsSteps.For(inventory, objects, plan.Claims)) with
-        {
-            Objects = objects,
-        };
+        return plan.With(decisions, ObjectsSteps.For(inventory, objects, plan.Claims)) with { Objects = objects };
     }
 
     private static IEnumerable<Decision> Targeted(ObjectsInventory inventory, SelectionPlan selection)
@@ -94,7 +91,8 @@ public static class ObjectsPlanner
             {
                 ClaimBinding.Exists => "the claim exists",
                 ClaimBinding.Reattach => "that volume has outlived its claim",
-                ClaimBinding.Replace => "--refill says that its storage is lost; the claim is created again, and its old volume is retained",
+                ClaimBinding.Replace =>
+                    "--refill says that its storage is lost; the claim is created again, and its old volume is retained",
                 ClaimBinding.Create => "the restore creates it",
                 _ => "its old volume is gone, belongs to another claim, or is not to be used",
             }

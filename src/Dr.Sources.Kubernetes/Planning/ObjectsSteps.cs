@@ -40,7 +40,10 @@ public static class ObjectsSteps
         IReadOnlyList<PlannedClaim>? claims = null
     )
     {
-        var (hasClaims, mayHold) = (claims is not null, claims?.Any(claim => claim.Binding != ClaimBinding.Exists) == true);
+        var (hasClaims, mayHold) = (
+            claims is not null,
+            claims?.Any(claim => claim.Binding != ClaimBinding.Exists) == true
+        );
         var undo = $"delete the objects with field manager {FieldManager} (kubectl get -o yaml --show-managed-fields)";
         List<RestoreStep> looking =
         [

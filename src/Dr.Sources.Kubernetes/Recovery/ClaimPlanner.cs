@@ -171,10 +171,11 @@ internal sealed class ClaimPlanner(
             ? former is null || StorageOf(former) == StorageOf(volume)
                 ? null
                 : new(name, IsRetained: false)
-            : claim.Annotation(HeldClaims.Refilled) is not null ? new(name, IsRetained: false)
-            : await FindVolumeAsync(client, name, cancellationToken) is not null
-                ? new(name, IsRetained: true)
-                : new(name, former.TextAt("spec", "persistentVolumeReclaimPolicy") == "Retain");
+            : claim.Annotation(HeldClaims.RefilledBy) is not null
+                ? new(name, IsRetained: false)
+                : await FindVolumeAsync(client, name, cancellationToken) is not null
+                    ? new(name, IsRetained: true)
+                    : new(name, former.TextAt("spec", "persistentVolumeReclaimPolicy") == "Retain");
     }
 
     // A volume that is newer than the restored state may have been deployed again under the same name.
@@ -215,7 +216,11 @@ internal sealed class ClaimPlanner(
     private static bool IsFreeFor(JsonObject volume, PlannedClaim claim)
     {
         var (name, owner) = (ObjectName.Of(ApiTypes.Volumes, volume), volume.At("spec", "claimRef"));
-        if (owner is not null && (volume.Annotation(HeldClaims.LentBy) ?? $"{owner.TextAt("namespace")}/{owner.TextAt("name")}") != claim.Name)
+        if (
+            owner is not null
+            && (volume.Annotation(HeldClaims.LentBy) ?? $"{owner.TextAt("namespace")}/{owner.TextAt("name")}")
+                != claim.Name
+        )
         {
             return false;
         }

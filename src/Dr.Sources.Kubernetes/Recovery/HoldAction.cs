@@ -1,12 +1,6 @@
-using System.Text.Json.Nodes;
-using Dr.Errors;
-using Dr.Findings;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
-using Dr.Json;
 using Dr.Modules.Restores;
-using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Kubernetes.Planning;
 

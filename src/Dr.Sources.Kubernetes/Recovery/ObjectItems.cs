@@ -163,10 +163,17 @@ internal static class ObjectItems
                 item.AtBest(ItemState.NotChecked, "the point has none of its files, so it keeps its own"),
             ],
             ClaimBinding.Exists => [],
-            ClaimBinding.Replace => [item.AtBest(ItemState.NotRestored, "the point has none of its files, so it keeps its volume")],
+            ClaimBinding.Replace =>
+            [
+                item.AtBest(ItemState.NotRestored, "the point has none of its files, so it keeps its volume"),
+            ],
             ClaimBinding.Reattach when claim.HasSurvived =>
             [
-                RestoreItem.Kept(Part, item.Name, "it is bound to its surviving PersistentVolume, whose files were not read"),
+                RestoreItem.Kept(
+                    Part,
+                    item.Name,
+                    "it is bound to its surviving PersistentVolume, whose files were not read"
+                ),
             ],
             ClaimBinding.Reattach =>
             [

@@ -176,7 +176,9 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
             _notices.AddRange(_target.Findings);
             _notices.AddRange(isSameCluster ? [] : [OtherCluster()]);
             _notices.AddRange(
-                selection.Missing is [] && inventory.Existing == ExistingMode.Keep ? [NothingMissing()] : []
+                selection.Missing is [] && inventory is { Existing: ExistingMode.Keep, Volumes: VolumeMode.Keep }
+                    ? [NothingMissing()]
+                    : []
             );
         }
 

@@ -1,4 +1,5 @@
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Restores;
 
 namespace Dr.Sources.Kubernetes.Selection;
 
@@ -38,6 +39,27 @@ internal static class VolumeStripping
                             "pv.kubernetes.io/bind-completed",
                             "pv.kubernetes.io/bound-by-controller",
                             "volume.kubernetes.io/selected-node"
+                        );
+                }
+            },
+        },
+        new(
+            "restore-annotations",
+            "The annotations by which a restore holds a claim and records that it has filled it: they describe its present volume."
+        )
+        {
+            Apply = (type, content) =>
+            {
+                if (type.Name == "persistentvolumeclaims")
+                {
+                    content
+                        .ObjectAt("metadata")
+                        ?.RemoveWithin(
+                            "annotations",
+                            HeldClaims.HeldBy,
+                            HeldClaims.OwnVolume,
+                            HeldClaims.FilledBy,
+                            HeldClaims.RefilledBy
                         );
                 }
             },

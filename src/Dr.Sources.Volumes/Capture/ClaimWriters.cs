@@ -2,18 +2,8 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
-using Dr.Errors;
-using Dr.Findings;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Infrastructure.Wording;
-using Dr.Json;
-using Dr.Modules.Restores;
-using Dr.Modules.Sources;
-using Dr.Recovery;
-using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Cluster;
-using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Capture;
 
@@ -35,7 +25,12 @@ internal static class ClaimWriters
     /// A digest that changes when a workload that may write to the claim runs. Null if one may be running, or if Dr cannot know its
     /// writers: no workload names the claim, machines outside the cluster may mount it, or the account may not list workloads.
     /// </returns>
-    public static async Task<string?> FindIdleDigestAsync(ApiClient api, ClusterVolume volume, JsonObject? claim, CancellationToken cancellationToken)
+    public static async Task<string?> FindIdleDigestAsync(
+        ApiClient api,
+        ClusterVolume volume,
+        JsonObject? claim,
+        CancellationToken cancellationToken
+    )
     {
         if (claim is null || volume.IsShared)
         {
@@ -49,7 +44,12 @@ internal static class ClaimWriters
         {
             foreach (var type in s_types)
             {
-                foreach (var item in await new ObjectList(api, type, name.Namespace).SelectAsync(item => item, cancellationToken))
+                foreach (
+                    var item in await new ObjectList(api, type, name.Namespace).SelectAsync(
+                        item => item,
+                        cancellationToken
+                    )
+                )
                 {
                     var writes = Writes(item, name.Name);
                     if (writes == true && !IsAtRest(type, item, name.Name))
@@ -58,44 +58,72 @@ internal static class ClaimWriters
                     }
 
                     isNamed |= writes is not null && type != ApiTypes.Pods;
-                    marks.AddRange(writes == true ? [$"{item.TextAt("metadata", "uid")} {item.At("metadata", "generation")} {item.TextAt("status", "lastScheduleTime")}"] : []);
+                    marks.AddRange(
+                        writes == true
+                            ?
+                            [
+                                $"{item.TextAt("metadata", "uid")} {item.At("metadata", "generation")} {item.TextAt("status", "lastScheduleTime")}",
+                            ]
+                            : []
+                    );
                 }
             }
         }
-        catch (ClusterException exception) when (exception.Kind is ClusterErrorKind.Forbidden or ClusterErrorKind.NotFound)
+        catch (ClusterException exception)
+            when (exception.Kind is ClusterErrorKind.Forbidden or ClusterErrorKind.NotFound)
         {
             return null;
         }
 
-        return isNamed ? Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', marks.Order(StringComparer.Ordinal))))) : null;
+        return isNamed
+            ? Convert.ToHexStringLower(
+                SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', marks.Order(StringComparer.Ordinal))))
+            )
+            : null;
     }
 
     /// <returns>Null if it does not use the claim.</returns>
     private static bool? Writes(JsonObject item, string claim)
     {
         var pod = item.At("spec", "jobTemplate", "spec", "template") ?? item.At("spec", "template") ?? item;
-        var volumes = pod.ListAt("spec", "volumes").Where(volume => volume.TextAt("persistentVolumeClaim", "claimName") == claim).ToList();
-        var mounts = pod.ListAt("spec", "containers").Concat(pod.ListAt("spec", "initContainers")).SelectMany(container => container.ListAt("volumeMounts"));
+        var volumes = pod.ListAt("spec", "volumes")
+            .Where(volume => volume.TextAt("persistentVolumeClaim", "claimName") == claim)
+            .ToList();
+        var mounts = pod.ListAt("spec", "containers")
+            .Concat(pod.ListAt("spec", "initContainers"))
+            .SelectMany(container => container.ListAt("volumeMounts"));
         return OrdinalOf(item, claim) is not null ? true
             : volumes.Count == 0 ? null
             : volumes.Exists(volume =>
                 (bool?)volume.At("persistentVolumeClaim", "readOnly") != true
-                && mounts.Any(mount => mount.TextAt("name") == volume.TextAt("name") && (bool?)mount.At("readOnly") != true)
+                && mounts.Any(mount =>
+                    mount.TextAt("name") == volume.TextAt("name") && (bool?)mount.At("readOnly") != true
+                )
             );
     }
 
     // Each run of a cron job changes its last schedule time, or leaves a job.
     private static bool IsAtRest(ResourceType type, JsonObject item, string claim) =>
         type == ApiTypes.Pods ? item.TextAt("status", "phase") is "Succeeded" or "Failed"
-        : type == ApiTypes.Jobs ? item.Condition("Complete").TextAt("status") == "True" || item.Condition("Failed").TextAt("status") == "True"
+        : type == ApiTypes.Jobs
+            ? item.Condition("Complete").TextAt("status") == "True"
+                || item.Condition("Failed").TextAt("status") == "True"
         : type == ApiTypes.CronJobs
-            || ((long?)item.At("spec", "replicas") is { } replicas
-                && (replicas == 0 || OrdinalOf(item, claim) >= replicas + ((long?)item.At("spec", "ordinals", "start") ?? 0)));
+            || (
+                (long?)item.At("spec", "replicas") is { } replicas
+                && (
+                    replicas == 0
+                    || OrdinalOf(item, claim) >= replicas + ((long?)item.At("spec", "ordinals", "start") ?? 0)
+                )
+            );
 
     /// <returns>Null unless it is a StatefulSet, and the claim is made from one of its templates.</returns>
     private static int? OrdinalOf(JsonObject item, string claim) =>
-        item.ListAt("spec", "volumeClaimTemplates").Any(template => $"{template.TextAt("metadata", "name")}-{item.TextAt("metadata", "name")}-" == claim[..(claim.LastIndexOf('-') + 1)])
-        && int.TryParse(claim.Split('-')[^1], CultureInfo.InvariantCulture, out var ordinal)
+        item.ListAt("spec", "volumeClaimTemplates")
+            .Any(template =>
+                $"{template.TextAt("metadata", "name")}-{item.TextAt("metadata", "name")}-"
+                == claim[..(claim.LastIndexOf('-') + 1)]
+            ) && int.TryParse(claim.Split('-')[^1], CultureInfo.InvariantCulture, out var ordinal)
             ? ordinal
             : null;
 }

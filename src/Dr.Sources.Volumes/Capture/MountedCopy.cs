@@ -8,7 +8,12 @@ using Dr.Sources.Volumes.Format;
 namespace Dr.Sources.Volumes.Capture;
 
 /// <summary>Copies a volume once, through the mount of one of its pods. If that pod ends or its node is down, it takes another.</summary>
-internal sealed class MountedCopy(VolumeOptions options, SourceContext context, VolumeSurvey survey, Func<string?, Task<VolumeCopy>> nodes)
+internal sealed class MountedCopy(
+    VolumeOptions options,
+    SourceContext context,
+    VolumeSurvey survey,
+    Func<string?, Task<VolumeCopy>> nodes
+)
 {
     private const int MaxPods = 3;
 
@@ -44,7 +49,9 @@ internal sealed class MountedCopy(VolumeOptions options, SourceContext context, 
     /// <summary>Whether the last snapshot of a volume that no pod mounts still has its present state.</summary>
     /// <param name="digest">From <see cref="ClaimWriters"/>.</param>
     public static bool IsCurrent(WantedVolume wanted, string? digest) =>
-        digest is not null && wanted.Earlier is { IsStale: false, IsIncomplete: false } earlier && earlier.IdleDigest == digest;
+        digest is not null
+        && wanted.Earlier is { IsStale: false, IsIncomplete: false } earlier
+        && earlier.IdleDigest == digest;
 
     /// <exception cref="DrException">The time is over, the hook cannot run, or the API server does not answer.</exception>
     public async Task<CopyResult> RunAsync(WantedVolume wanted, CancellationToken cancellationToken)
@@ -55,7 +62,12 @@ internal sealed class MountedCopy(VolumeOptions options, SourceContext context, 
         }
 
         using var api = await options.ConnectAsync(context, cancellationToken);
-        var digest = await ClaimWriters.FindIdleDigestAsync(api, wanted.Volume, survey.Cluster.Claims.GetValueOrDefault(claim), cancellationToken);
+        var digest = await ClaimWriters.FindIdleDigestAsync(
+            api,
+            wanted.Volume,
+            survey.Cluster.Claims.GetValueOrDefault(claim),
+            cancellationToken
+        );
         var wasUsed = survey.Cluster.PodsOf(wanted.Volume).Any(pod => pod is { IsRunning: true, IsHelper: false });
         var result = await ThroughUsersAsync(api, wanted, wasUsed, cancellationToken);
         if (result.IsAbsent && !await HasUserAsync(api, claim, cancellationToken))
@@ -65,11 +77,23 @@ internal sealed class MountedCopy(VolumeOptions options, SourceContext context, 
             {
                 if (reader is null)
                 {
-                    return IsCurrent(wanted, digest) && !wasUsed ? new(wanted, null, null) { IsCurrent = true } : result;
+                    return IsCurrent(wanted, digest) && !wasUsed
+                        ? new(wanted, null, null) { IsCurrent = true }
+                        : result;
                 }
 
                 var pod = await reader.StartAsync(cancellationToken);
-                result = await CopyAsync(api, wanted with { Node = pod.Node, Hook = null, Pause = null }, pod, cancellationToken);
+                result = await CopyAsync(
+                    api,
+                    wanted with
+                    {
+                        Node = pod.Node,
+                        Hook = null,
+                        Pause = null,
+                    },
+                    pod,
+                    cancellationToken
+                );
             }
 
             if (result.IsAbsent && await HasUserAsync(api, claim, cancellationToken))
@@ -78,7 +102,10 @@ internal sealed class MountedCopy(VolumeOptions options, SourceContext context, 
             }
         }
 
-        return result with { Fresh = result.Fresh is { } fresh ? fresh with { IdleDigest = digest } : null };
+        return result with
+        {
+            Fresh = result.Fresh is { } fresh ? fresh with { IdleDigest = digest } : null,
+        };
     }
 
     private static async Task<bool> HasUserAsync(ApiClient api, string claim, CancellationToken cancellationToken) =>
@@ -87,7 +114,12 @@ internal sealed class MountedCopy(VolumeOptions options, SourceContext context, 
         );
 
     /// <param name="isExpected">Whether to wait for a pod that runs.</param>
-    private async Task<CopyResult> ThroughUsersAsync(ApiClient api, WantedVolume wanted, bool isExpected, CancellationToken cancellationToken)
+    private async Task<CopyResult> ThroughUsersAsync(
+        ApiClient api,
+        WantedVolume wanted,
+        bool isExpected,
+        CancellationToken cancellationToken
+    )
     {
         var (result, claim) = (new CopyResult(wanted, null, NoPod()) { IsAbsent = true }, wanted.Volume.Name);
         var (tried, poll) = (new List<ClusterPod>(), ForReplacement(isExpected));
@@ -123,8 +155,7 @@ internal sealed class MountedCopy(VolumeOptions options, SourceContext context, 
 
         return result;
 
-        Poll ForReplacement(bool waits) =>
-            new(context.Clock, waits ? s_replacement : TimeSpan.Zero, s_interval);
+        Poll ForReplacement(bool waits) => new(context.Clock, waits ? s_replacement : TimeSpan.Zero, s_interval);
     }
 
     private static async Task<bool> HasEndedAsync(
@@ -139,8 +170,8 @@ internal sealed class MountedCopy(VolumeOptions options, SourceContext context, 
             // A reader gives way to a workload, which may need the volume on another node.
             return (pod.IsHelper && await HasUserAsync(api, claim, cancellationToken))
                 || !(await ClusterStorage.ReadUsersAsync(api, claim, pod.Name, cancellationToken)).Exists(found =>
-                found.Uid == pod.Uid && !found.IsEnding
-            );
+                    found.Uid == pod.Uid && !found.IsEnding
+                );
         }
         catch (ClusterException)
         {

@@ -1,17 +1,8 @@
-using System.Text.Json.Nodes;
 using Dr.Errors;
-using Dr.Findings;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
-using Dr.Json;
 using Dr.LiveCluster.Workloads;
-using Dr.Modules.Restores;
-using Dr.Modules.Sources;
-using Dr.Recovery;
-using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Cluster;
-using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Capture;
 
@@ -25,12 +16,18 @@ internal sealed class ReaderPod : IAsyncDisposable
     private readonly TemporaryPod _description;
     private bool _isStarted;
 
-    private ReaderPod(ApiClient api, HelperPod pod, TemporaryPod description) => (_api, _pod, _description) = (api, pod, description);
+    private ReaderPod(ApiClient api, HelperPod pod, TemporaryPod description) =>
+        (_api, _pod, _description) = (api, pod, description);
 
     /// <summary>Tries the pod with a dry run, and starts nothing.</summary>
     /// <returns>Null if no reader is configured, or if it is not allowed in the claim's namespace.</returns>
     /// <exception cref="DrException">The API server cannot be reached, or rejects the pod.</exception>
-    public static async Task<ReaderPod?> PrepareAsync(VolumeOptions options, VolumeSurvey survey, WantedVolume wanted, CancellationToken cancellationToken)
+    public static async Task<ReaderPod?> PrepareAsync(
+        VolumeOptions options,
+        VolumeSurvey survey,
+        WantedVolume wanted,
+        CancellationToken cancellationToken
+    )
     {
         if (options.Reader is null)
         {
@@ -40,16 +37,33 @@ internal sealed class ReaderPod : IAsyncDisposable
         var (volume, cluster) = (wanted.Volume, survey.Cluster);
         var claim = cluster.Claims[volume.Name];
         var name = ObjectName.Of(ApiTypes.Claims, claim);
-        var image = options.HelperImage ?? await PauseImage.FindAsync(cluster, null, node => survey.ConnectAsync(node, cancellationToken), cancellationToken);
+        var image =
+            options.HelperImage
+            ?? await PauseImage.FindAsync(
+                cluster,
+                null,
+                node => survey.ConnectAsync(node, cancellationToken),
+                cancellationToken
+            );
         var api = await ApiClient.ConnectAsync(options.Reader, options.Tools.Clock, cancellationToken);
-        var pod = new HelperPod(api, new(ApiTypes.Pods, name.Namespace, HelperPod.NameOf(ClusterStorage.ReaderPrefix, volume.Name)));
+        var pod = new HelperPod(
+            api,
+            new(ApiTypes.Pods, name.Namespace, HelperPod.NameOf(ClusterStorage.ReaderPrefix, volume.Name))
+        );
         var node = cluster.Nodes.GetValueOrDefault(cluster.NodeOf(volume, wanted.Earlier?.Node) ?? "");
         var description = pod.Describe(name.Name, image, node) with
         {
             IsReadOnly = true,
             Deadline = s_start + options.CopyTimeout,
             // A pod with a controller is not exported, so no restore creates it.
-            Owner = new { ApiVersion = "v1", name.Type.Kind, name.Name, Uid = claim.TextAt("metadata", "uid"), Controller = true },
+            Owner = new
+            {
+                ApiVersion = "v1",
+                name.Type.Kind,
+                name.Name,
+                Uid = claim.TextAt("metadata", "uid"),
+                Controller = true,
+            },
         };
         try
         {
@@ -62,7 +76,12 @@ internal sealed class ReaderPod : IAsyncDisposable
         catch (ClusterException exception)
         {
             api.Dispose();
-            return exception.Status?.Message.Contains("cannot create resource", StringComparison.Ordinal) == true ? null : throw new SourceUnavailableException($"its reader pod cannot be created\n{exception.Message}", "check volumes.readerKubeconfig in dr.yaml, and the quotas and policies of that namespace");
+            return exception.Status?.Message.Contains("cannot create resource", StringComparison.Ordinal) == true
+                ? null
+                : throw new SourceUnavailableException(
+                    $"its reader pod cannot be created\n{exception.Message}",
+                    "check volumes.readerKubeconfig in dr.yaml, and the quotas and policies of that namespace"
+                );
         }
 
         return new(api, pod, description);

@@ -51,11 +51,7 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
         {
             survey = await VolumeSurvey.ReadAsync(options, context, cancellationToken);
             list.Find(survey.Findings);
-            foreach (var item in survey.Wanted.Where(item => item is { Node: null, Volume: { Claim: not null, Path: null } }))
-            {
-                list.Find(await FindObstacleAsync(survey, item, cancellationToken) is { } obstacle ? [NotCopied(item, obstacle)] : []);
-            }
-
+            await CheckUnmountedAsync(survey, cancellationToken);
             return $"{survey.Wanted.Count} to copy, {survey.NotProtected} not protected, {survey.LeftOut.Count} left out";
         }
 
@@ -79,8 +75,26 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
         }
     }
 
+    private async Task CheckUnmountedAsync(VolumeSurvey survey, CancellationToken cancellationToken)
+    {
+        foreach (
+            var item in survey.Wanted.Where(item => item is { Node: null, Volume: { Claim: not null, Path: null } })
+        )
+        {
+            list.Find(
+                await FindObstacleAsync(survey, item, cancellationToken) is { } obstacle
+                    ? [NotCopied(item, obstacle)]
+                    : []
+            );
+        }
+    }
+
     /// <returns>Why a claim that no pod mounts cannot be copied; null if it can be, or need not be.</returns>
-    private async Task<DrException?> FindObstacleAsync(VolumeSurvey survey, WantedVolume wanted, CancellationToken cancellationToken)
+    private async Task<DrException?> FindObstacleAsync(
+        VolumeSurvey survey,
+        WantedVolume wanted,
+        CancellationToken cancellationToken
+    )
     {
         if (wanted.IsGone)
         {
@@ -92,7 +106,12 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
             await using var reader = await ReaderPod.PrepareAsync(options, survey, wanted, cancellationToken);
             using var api = await options.ConnectAsync(context, cancellationToken);
             var claim = survey.Cluster.Claims.GetValueOrDefault(wanted.Volume.Name);
-            return reader is not null || MountedCopy.IsCurrent(wanted, await ClaimWriters.FindIdleDigestAsync(api, wanted.Volume, claim, cancellationToken))
+            return
+                reader is not null
+                || MountedCopy.IsCurrent(
+                    wanted,
+                    await ClaimWriters.FindIdleDigestAsync(api, wanted.Volume, claim, cancellationToken)
+                )
                 ? null
                 : MountedCopy.NoPod();
         }

@@ -177,7 +177,9 @@ internal sealed class VolumeCopy(SessionHost node, ClusterStorage cluster)
                     Path = volume.Path ?? "",
                     MountedType = volume.MountedType,
                     StorageClass = volume.StorageClass,
-                    Placement = cluster.PodsOf(volume).FirstOrDefault(pod => !pod.IsHelper)?.Placement ?? wanted.Earlier?.Placement,
+                    Placement =
+                        cluster.PodsOf(volume).FirstOrDefault(pod => !pod.IsHelper)?.Placement
+                        ?? wanted.Earlier?.Placement,
                     SnapshotPath = Encoding.UTF8.GetString(Convert.FromBase64String(lines[0])),
                     Snapshot = id,
                     CapturedAt = startedAt,

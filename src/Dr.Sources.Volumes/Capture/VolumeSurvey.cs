@@ -32,15 +32,15 @@ internal sealed class VolumeSurvey
         }
 
         // A claim that has lost its volume keeps its last snapshot, so that no prune removes its files.
-        foreach (
-            var snapshot in earlier.Snapshots.Where(snapshot => cluster.LacksVolume(snapshot.Name))
-        )
+        foreach (var snapshot in earlier.Snapshots.Where(snapshot => cluster.LacksVolume(snapshot.Name)))
         {
             var gone = ClusterVolume.Gone(snapshot.Name, snapshot.Volume, snapshot.Uid, snapshot.StorageClass);
             if (
                 !options.Exclude.Concat(options.Acknowledged).Any(selector => selector.Matches(gone))
                 && !_accepted.Contains($"{options.Name}:{snapshot.Name}")
-                && cluster.Volumes.All(volume => IsBorrowed(volume) || (volume.Uid != snapshot.Uid && volume.Name != snapshot.Name))
+                && cluster.Volumes.All(volume =>
+                    IsBorrowed(volume) || (volume.Uid != snapshot.Uid && volume.Name != snapshot.Name)
+                )
             )
             {
                 Wanted.Add(new WantedVolume(gone, null, snapshot, null) { IsGone = true });
@@ -186,7 +186,9 @@ internal sealed class VolumeSurvey
 
     private static bool IsBorrowed(ClusterVolume volume) =>
         volume.Content.TextAt("spec", "claimRef", "namespace") == ClusterStorage.TemporarySpace
-        && volume.Content.TextAt("spec", "claimRef", "name")!.StartsWith(ClusterStorage.HelperPrefix, StringComparison.Ordinal);
+        && volume
+            .Content.TextAt("spec", "claimRef", "name")!
+            .StartsWith(ClusterStorage.HelperPrefix, StringComparison.Ordinal);
 
     private static Finding Unused(string key) =>
         new(
@@ -208,7 +210,7 @@ internal sealed class VolumeSurvey
         }
         else if (IsBorrowed(volume))
         {
-            LeftOut.Add(new($"volumes/{volume.Name}", "a restore is filling it, or was killed and has left it"));
+            LeftOut.Add(new($"volumes/{volume.Name}", "a restore is filling it, or has failed and left it"));
         }
         else if (isMounted && Cluster.Pods.Any(pod => pod.EphemeralClaims.Contains(volume.Name)))
         {

@@ -28,7 +28,8 @@ public sealed record ClusterPod(
         || Name.Contains($"/{ClusterStorage.ReaderPrefix}", StringComparison.Ordinal);
 
     /// <summary>It has no node yet, or none of its containers runs and a controller would replace it.</summary>
-    public bool IsWaiting => Node is null || (!IsRunning && ContainerIds.Count == 0 && Placement?.Owner is not null && !IsHelper);
+    public bool IsWaiting =>
+        Node is null || (!IsRunning && ContainerIds.Count == 0 && Placement?.Owner is not null && !IsHelper);
 
     /// <summary>The kubelet has mounted its volumes, and started its containers.</summary>
     public bool IsRunning { get; init; }

@@ -50,7 +50,9 @@ public sealed record ClusterStorage(
             await ReadPodsAsync(api, cancellationToken)
         )
         {
-            Claims = claims.ToDictionary(claim => $"{claim.TextAt("metadata", "namespace")}/{claim.TextAt("metadata", "name")}"),
+            Claims = claims.ToDictionary(claim =>
+                $"{claim.TextAt("metadata", "namespace")}/{claim.TextAt("metadata", "name")}"
+            ),
         };
     }
 
@@ -89,7 +91,8 @@ public sealed record ClusterStorage(
     public ClusterVolume? Find(string? volume) => Volumes.FirstOrDefault(found => found.Volume == volume);
 
     /// <summary>Whether the claim exists, and has no volume yet or has lost its volume.</summary>
-    public bool LacksVolume(string claim) => Claims.TryGetValue(claim, out var found) && Find(found.TextAt("spec", "volumeName")) is null;
+    public bool LacksVolume(string claim) =>
+        Claims.TryGetValue(claim, out var found) && Find(found.TextAt("spec", "volumeName")) is null;
 
     public IEnumerable<ClusterPod> PodsOf(ClusterVolume volume) => Pods.Where(pod => pod.Claims.Contains(volume.Name));
 

@@ -94,7 +94,9 @@ public sealed record ClusterVolume(JsonObject Content)
 
     /// <summary>Whether the other volume is the same storage, or a directory inside it.</summary>
     public bool Covers(ClusterVolume other) =>
-        (Storage, other.Storage) is ({ } own, { } theirs) && own.Place == theirs.Place && NodeDirectories.IsWithin(theirs.Path, own.Path);
+        (Storage, other.Storage) is ({ } own, { } theirs)
+        && own.Place == theirs.Place
+        && NodeDirectories.IsWithin(theirs.Path, own.Path);
 
     // The handles of csi-driver-nfs contain the volume's name, so they differ even for one directory.
     private (string Place, string Path)? Storage =>
@@ -105,7 +107,11 @@ public sealed record ClusterVolume(JsonObject Content)
         : null;
 
     private string? Attribute(string name) =>
-        Content.ObjectAt("spec", "csi", "volumeAttributes")?.FirstOrDefault(entry => name.Equals(entry.Key, StringComparison.OrdinalIgnoreCase)).Value.AsText();
+        Content
+            .ObjectAt("spec", "csi", "volumeAttributes")
+            ?.FirstOrDefault(entry => name.Equals(entry.Key, StringComparison.OrdinalIgnoreCase))
+            .Value.AsText();
 
-    private static string Normalize(string? path) => $"/{string.Join('/', (path ?? "").Split('/', StringSplitOptions.RemoveEmptyEntries))}";
+    private static string Normalize(string? path) =>
+        $"/{string.Join('/', (path ?? "").Split('/', StringSplitOptions.RemoveEmptyEntries))}";
 }

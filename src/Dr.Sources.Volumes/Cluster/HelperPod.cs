@@ -1,17 +1,10 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
-using Dr.Errors;
-using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
-using Dr.Json;
 using Dr.LiveCluster.Workloads;
-using Dr.Modules.Restores;
-using Dr.Recovery;
-using Dr.Recovery.Running;
-using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Cluster;
 
@@ -30,7 +23,11 @@ internal sealed class HelperPod(ApiClient api, ObjectName name)
     /// <summary>Only events say why a volume is not provisioned or not mounted.</summary>
     /// <param name="about">A pod or a claim. A temporary claim has the name of its pod.</param>
     /// <returns>Null if there is no such event.</returns>
-    public static async Task<string?> LastWarningAsync(ApiClient api, ObjectName about, CancellationToken cancellationToken)
+    public static async Task<string?> LastWarningAsync(
+        ApiClient api,
+        ObjectName about,
+        CancellationToken cancellationToken
+    )
     {
         var path = ApiPath.With(
             ApiPath.Of(ApiTypes.Events, about.Namespace),
@@ -38,7 +35,13 @@ internal sealed class HelperPod(ApiClient api, ObjectName name)
         );
         return (await api.GetJsonAsync("list events", path, cancellationToken))
             .ListAt("items")
-            .Where(item => item.TextAt("reason") is "ExternalProvisioning" or "ProvisioningFailed" or "FailedAttachVolume" or "FailedMount")
+            .Where(item =>
+                item.TextAt("reason")
+                    is "ExternalProvisioning"
+                        or "ProvisioningFailed"
+                        or "FailedAttachVolume"
+                        or "FailedMount"
+            )
             .MaxBy(item => item.TextAt("lastTimestamp"), StringComparer.Ordinal)
             .TextAt("message");
     }
@@ -50,7 +53,9 @@ internal sealed class HelperPod(ApiClient api, ObjectName name)
             Claim = claim,
             PreferredNode = node.TextAt("metadata", "name"),
             // Other tainted nodes, such as control planes, may not run the driver.
-            Tolerations = NodeRules.OwnTaintsOf(node).Select(taint => new { Key = taint.TextAt("key"), Operator = "Exists" }),
+            Tolerations = NodeRules
+                .OwnTaintsOf(node)
+                .Select(taint => new { Key = taint.TextAt("key"), Operator = "Exists" }),
         };
 
     /// <param name="report">Receives what the pod is waiting for.</param>

@@ -1,13 +1,5 @@
 using System.Text.Json.Nodes;
-using Dr.Errors;
-using Dr.Findings;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Infrastructure.Wording;
-using Dr.Json;
-using Dr.Modules.Restores;
-using Dr.Recovery;
-using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Cluster;
@@ -22,7 +14,9 @@ internal static class NodeRules
     public static PodPlacement PlacementOf(JsonObject pod, IEnumerable<string> claims) =>
         new(pod.TextAt("metadata", "name")!, [.. claims.Select(claim => claim.Split('/')[1])])
         {
-            Owner = pod.ListAt("metadata", "ownerReferences").FirstOrDefault(owner => (bool?)owner.At("controller") == true).TextAt("name"),
+            Owner = pod.ListAt("metadata", "ownerReferences")
+                .FirstOrDefault(owner => (bool?)owner.At("controller") == true)
+                .TextAt("name"),
             NodeSelector = pod.ObjectAt("spec", "nodeSelector")?.DeepClone().AsObject(),
             NodeTerms = Copy(pod.ListAt("spec", "affinity", "nodeAffinity", Required, "nodeSelectorTerms")),
             Tolerations = Copy(pod.ListAt("spec", "tolerations").Where(toleration => !IsOfKubernetes(toleration))),
@@ -40,7 +34,8 @@ internal static class NodeRules
 
     /// <summary>The taints that keep pods away, without those that Kubernetes sets for a node's condition.</summary>
     public static IEnumerable<JsonNode?> OwnTaintsOf(JsonObject? node) =>
-        node.ListAt("spec", "taints").Where(taint => !IsOfKubernetes(taint) && taint.TextAt("effect") != "PreferNoSchedule");
+        node.ListAt("spec", "taints")
+            .Where(taint => !IsOfKubernetes(taint) && taint.TextAt("effect") != "PreferNoSchedule");
 
     /// <param name="terms">The <c>nodeSelectorTerms</c> of a pod or a volume; none for all nodes.</param>
     public static bool Allow(IList<JsonNode?> terms, JsonObject node) =>
@@ -53,7 +48,9 @@ internal static class NodeRules
     /// <summary>Whether the <c>allowedTopologies</c> of a storage class include the node.</summary>
     public static bool Provides(JsonObject? storageClass, JsonObject node) =>
         storageClass.ListAt("allowedTopologies") is not [_, ..] terms
-        || terms.Any(term => term.ListAt("matchLabelExpressions").All(match => Matches(match, node.Label(match.TextAt("key")!))));
+        || terms.Any(term =>
+            term.ListAt("matchLabelExpressions").All(match => Matches(match, node.Label(match.TextAt("key")!)))
+        );
 
     // Gt and Lt compare numbers, and select no single node in practice.
     private static bool Matches(JsonNode? match, string? value) =>

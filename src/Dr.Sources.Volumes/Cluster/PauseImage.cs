@@ -1,15 +1,6 @@
-using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Dr.Errors;
-using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Infrastructure.Wording;
-using Dr.Json;
-using Dr.Modules.Restores;
-using Dr.Recovery;
-using Dr.Recovery.Running;
-using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Cluster;
 
@@ -31,7 +22,9 @@ internal static partial class PauseImage
         CancellationToken cancellationToken
     )
     {
-        var ready = cluster.Nodes.Where(node => ClusterStorage.IsReady(node.Value) && allowed?.Contains(node.Key) != false).ToList();
+        var ready = cluster
+            .Nodes.Where(node => ClusterStorage.IsReady(node.Value) && allowed?.Contains(node.Key) != false)
+            .ToList();
         var image = ready
             .SelectMany(node => node.Value.ListAt("status", "images"))
             .SelectMany(item => item.ListAt("names"))

@@ -27,7 +27,8 @@ internal static class ClaimTargets
             try
             {
                 var volume = claim.Content is null ? null : new ClusterVolume(claim.Content);
-                var isUsed = claim.Binding == ClaimBinding.Exists && cluster.Pods.Any(pod => pod.Claims.Contains(claim.Name));
+                var isUsed =
+                    claim.Binding == ClaimBinding.Exists && cluster.Pods.Any(pod => pod.Claims.Contains(claim.Name));
                 var isRecreated = IsRecreated(claim, snapshot);
                 if (claim is { Binding: ClaimBinding.Exists, Volume: not null } && volume is null)
                 {
@@ -44,14 +45,22 @@ internal static class ClaimTargets
                     continue;
                 }
 
-                VolumesPlanner.RefuseUsed(claim.Name, cluster.Pods.Where(pod => isUsed || (claim.Binding == ClaimBinding.Replace && !pod.IsWaiting)));
+                VolumesPlanner.RefuseUsed(
+                    claim.Name,
+                    cluster.Pods.Where(pod => isUsed || (claim.Binding == ClaimBinding.Replace && !pod.IsWaiting))
+                );
                 if (volume is { MountedType: null })
                 {
                     targets.Add(TargetOf(claim, snapshot, volume, cluster) with { IsRecreated = isRecreated });
                 }
                 else
                 {
-                    fills.Add(FillOf(claim, snapshot, cluster) with { Replaces = volume is not null && !inventory.KeepsFiles });
+                    fills.Add(
+                        FillOf(claim, snapshot, cluster) with
+                        {
+                            Replaces = volume is not null && !inventory.KeepsFiles,
+                        }
+                    );
                 }
             }
             catch (DrException exception)
@@ -77,7 +86,10 @@ internal static class ClaimTargets
     private static VolumeFill FillOf(PlannedClaim claim, VolumeSnapshot snapshot, ClusterStorage cluster) =>
         claim.Binding switch
         {
-            ClaimBinding.Exists => new(snapshot, claim.Name, FillMode.ExistingClaim) { IsRecreated = IsRecreated(claim, snapshot) },
+            ClaimBinding.Exists => new(snapshot, claim.Name, FillMode.ExistingClaim)
+            {
+                IsRecreated = IsRecreated(claim, snapshot),
+            },
             ClaimBinding.Provision => new(snapshot, claim.Name, FillMode.NewClaim) { Request = claim.Request },
             ClaimBinding.Replace => new(snapshot, claim.Name, FillMode.LostStorage)
             {
@@ -88,7 +100,8 @@ internal static class ClaimTargets
             {
                 Request = claim.Request,
                 Volume = claim.Volume,
-                IsRecreated = !HasOwnName(claim, snapshot) || (claim.Binding == ClaimBinding.Reattach && !claim.HasSurvived),
+                IsRecreated =
+                    !HasOwnName(claim, snapshot) || (claim.Binding == ClaimBinding.Reattach && !claim.HasSurvived),
             },
         };
 

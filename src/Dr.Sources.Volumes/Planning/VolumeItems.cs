@@ -23,7 +23,8 @@ internal static class VolumeItems
             .Findings.Where(finding => finding.Code is Codes.Volumes.NotCaptured or Codes.Volumes.NotProtected)
             .ExceptBy(captured, finding => finding.Subject)
             .Where(finding =>
-                plan.Claims is null && VolumeSelection.IsRequested(plan.Inventory.RequiredVolumes, finding.Subject, null)
+                plan.Claims is null
+                && VolumeSelection.IsRequested(plan.Inventory.RequiredVolumes, finding.Subject, null)
             );
         return
         [

@@ -1,13 +1,6 @@
 using System.Text.Json.Nodes;
-using Dr.Errors;
-using Dr.Findings;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Infrastructure.Wording;
-using Dr.Json;
 using Dr.Modules.Restores;
-using Dr.Recovery;
-using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Format;
 
@@ -15,11 +8,13 @@ namespace Dr.Sources.Volumes.Planning;
 
 /// <summary>Chooses the node of each volume that is filled: one on which its pod can run, and the same for all claims of that pod. Pure.</summary>
 /// <param name="allowed">The nodes that Dr can log in to; null for all.</param>
-internal sealed class VolumePlacement(VolumesRestorePlan plan, VolumesInventory inventory, ClusterStorage cluster, IReadOnlyList<string>? allowed)
+internal sealed class VolumePlacement(
+    VolumesRestorePlan plan,
+    VolumesInventory inventory,
+    ClusterStorage cluster,
+    IReadOnlyList<string>? allowed
+)
 {
-    /// <summary>On a held claim: the volume that was provisioned for it.</summary>
-    public const string OwnVolume = "dr-restore/volume";
-
     private readonly Dictionary<string, string> _chosen = [];
     private readonly List<(string Space, string? Owner, string Node)> _placed = [];
 
@@ -35,10 +30,18 @@ internal sealed class VolumePlacement(VolumesRestorePlan plan, VolumesInventory 
         foreach (var fill in plan.Fills.Where(fill => !_chosen.ContainsKey(fill.Claim)))
         {
             var space = fill.Claim.Split('/')[0];
-            var live = cluster.Pods.FirstOrDefault(pod => pod is { IsEnding: false, IsHelper: false } && pod.Claims.Contains(fill.Claim));
+            var live = cluster.Pods.FirstOrDefault(pod =>
+                pod is { IsEnding: false, IsHelper: false } && pod.Claims.Contains(fill.Claim)
+            );
             var pod = live?.Placement ?? fill.Snapshot.Placement ?? Unknown(fill);
             // A claim that several nodes can mount ties no pod to a node.
-            List<string> claims = [fill.Claim, .. pod.Claims.Select(name => $"{space}/{name}").Where(claim => !IsShared(claim) && !IsShared(fill.Claim))];
+            List<string> claims =
+            [
+                fill.Claim,
+                .. pod
+                    .Claims.Select(name => $"{space}/{name}")
+                    .Where(claim => !IsShared(claim) && !IsShared(fill.Claim)),
+            ];
             if (Best(fill, pod, live?.Node, claims) is { } node)
             {
                 claims.ForEach(claim => _chosen.TryAdd(claim, node));
@@ -51,7 +54,9 @@ internal sealed class VolumePlacement(VolumesRestorePlan plan, VolumesInventory 
 
     /// <summary>The class of a claim in the cluster; null if there is none.</summary>
     public JsonObject? ClassOf(string claim) =>
-        cluster.Claims.TryGetValue(claim, out var found) ? Classes.GetValueOrDefault(PlannedClaim.ClassOf(found)) : null;
+        cluster.Claims.TryGetValue(claim, out var found)
+            ? Classes.GetValueOrDefault(PlannedClaim.ClassOf(found))
+            : null;
 
     // No rule is absolute, because a volume with its files is worth more than none. The wait for the workloads reports a pod that cannot run.
     private string? Best(VolumeFill fill, PodPlacement pod, string? assigned, List<string> claims)
@@ -61,17 +66,14 @@ internal sealed class VolumePlacement(VolumesRestorePlan plan, VolumesInventory 
             from node in cluster.Nodes
             where allowed?.Contains(node.Key) != false
             let siblings = SiblingsOn(node.Key, space, pod)
-            orderby
-                Suits(fill.Claim, node.Value) descending,
-                node.Key == assigned descending,
-                NodeRules.IsUsable(node.Value) descending,
-                claims.TrueForAll(claim => Suits(claim, node.Value)) descending,
-                NodeRules.CanRun(pod, node.Value) descending,
-                pod.AvoidsSiblings ? siblings : 0,
-                node.Key == former descending,
-                Drivers.Contains((node.Key, ClassOf(fill.Claim).TextAt("provisioner"))) descending,
-                siblings,
-                _placed.Count(placed => placed.Node == node.Key)
+            orderby Suits(fill.Claim, node.Value) descending, node.Key == assigned descending, NodeRules.IsUsable(
+                node.Value
+            ) descending, claims.TrueForAll(claim => Suits(claim, node.Value)) descending, NodeRules.CanRun(
+                pod,
+                node.Value
+            ) descending, pod.AvoidsSiblings ? siblings : 0, node.Key == former descending, Drivers.Contains(
+                (node.Key, ClassOf(fill.Claim).TextAt("provisioner"))
+            ) descending, siblings, _placed.Count(placed => placed.Node == node.Key)
             select node.Key
         ).FirstOrDefault();
     }
@@ -79,9 +81,14 @@ internal sealed class VolumePlacement(VolumesRestorePlan plan, VolumesInventory 
     private bool Suits(string claim, JsonObject node)
     {
         var (content, name) = (cluster.Claims.GetValueOrDefault(claim), node.TextAt("metadata", "name"));
-        var retained = plan.Fills.FirstOrDefault(fill => fill.Claim == claim && fill.Mode == FillMode.RetainedStorage)?.Volume;
-        return plan.Targets.FirstOrDefault(target => (target.Claim ?? target.Snapshot.Name) == claim) is { } directory ? directory.Host == name
-            : cluster.Find(retained ?? content.TextAt("spec", "volumeName") ?? content.Annotation(OwnVolume)) is { } volume ? volume.Allows(node)
+        var retained = plan
+            .Fills.FirstOrDefault(fill => fill.Claim == claim && fill.Mode == FillMode.RetainedStorage)
+            ?.Volume;
+        return plan.Targets.FirstOrDefault(target => (target.Claim ?? target.Snapshot.Name) == claim) is { } directory
+                ? directory.Host == name
+            : cluster.Find(retained ?? content.TextAt("spec", "volumeName") ?? content.Annotation(HeldClaims.OwnVolume))
+                is { } volume
+                ? volume.Allows(node)
             : (_chosen.GetValueOrDefault(claim) ?? name) == name && NodeRules.Provides(ClassOf(claim), node);
     }
 
@@ -90,7 +97,10 @@ internal sealed class VolumePlacement(VolumesRestorePlan plan, VolumesInventory 
             ? 0
             : _placed.Count(placed => placed == (space, pod.Owner, node))
                 + cluster.Pods.Count(other =>
-                    other.Node == node && other.Name == $"{space}/{other.Placement?.Pod}" && other.Placement!.Owner == pod.Owner && other.Placement.Pod != pod.Pod
+                    other.Node == node
+                    && other.Name == $"{space}/{other.Placement?.Pod}"
+                    && other.Placement!.Owner == pod.Owner
+                    && other.Placement.Pod != pod.Pod
                 );
 
     // Without a record of its pod, it stays with the claims that were on its node. That pod has tolerated the taints there.
@@ -99,16 +109,28 @@ internal sealed class VolumePlacement(VolumesRestorePlan plan, VolumesInventory 
             "",
             [
                 .. from other in plan.Fills
-                where other.Claim.Split('/')[0] == fill.Claim.Split('/')[0] && other.Snapshot.Node == fill.Snapshot.Node && other.Snapshot.Placement is null
+                where
+                    other.Claim.Split('/')[0] == fill.Claim.Split('/')[0]
+                    && other.Snapshot.Node == fill.Snapshot.Node
+                    && other.Snapshot.Placement is null
                 select other.Claim.Split('/')[1],
             ]
         )
         {
-            Tolerations = [.. NodeRules.OwnTaintsOf(cluster.Nodes.GetValueOrDefault(FormerNode(fill))).Select(taint => taint?.DeepClone())],
+            Tolerations =
+            [
+                .. NodeRules
+                    .OwnTaintsOf(cluster.Nodes.GetValueOrDefault(FormerNode(fill)))
+                    .Select(taint => taint?.DeepClone()),
+            ],
         };
 
-    private string FormerNode(VolumeFill fill) => inventory.Nodes.GetValueOrDefault(fill.Snapshot.Node, fill.Snapshot.Node);
+    private string FormerNode(VolumeFill fill) =>
+        inventory.Nodes.GetValueOrDefault(fill.Snapshot.Node, fill.Snapshot.Node);
 
     private bool IsShared(string claim) =>
-        cluster.Claims.GetValueOrDefault(claim).ListAt("spec", "accessModes").Any(mode => mode.AsText() is "ReadWriteMany" or "ReadOnlyMany");
+        cluster
+            .Claims.GetValueOrDefault(claim)
+            .ListAt("spec", "accessModes")
+            .Any(mode => mode.AsText() is "ReadWriteMany" or "ReadOnlyMany");
 }

@@ -1,15 +1,5 @@
-using System.Text.Json.Nodes;
 using Dr.Errors;
-using Dr.Findings;
-using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.KubernetesApi;
-using Dr.Infrastructure.Wording;
-using Dr.Json;
-using Dr.Modules.Restores;
 using Dr.Modules.Topology;
-using Dr.Recovery;
-using Dr.Recovery.Running;
-using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Planning;

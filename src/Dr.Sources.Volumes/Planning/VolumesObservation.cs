@@ -13,6 +13,8 @@ public sealed record VolumesObservation(IReadOnlyList<string> RestoredVolumes, l
 
     public IReadOnlyList<string>? ReattachedVolumes { get; init; }
 
+    public IReadOnlyList<string>? NewVolumes { get; init; }
+
     public IReadOnlyList<string>? RestoredClaims { get; init; }
 
     /// <summary>How consistent each restored snapshot is. Null in a proof.</summary>

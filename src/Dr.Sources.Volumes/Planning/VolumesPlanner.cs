@@ -3,7 +3,6 @@ using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
-using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Format;
@@ -13,7 +12,6 @@ namespace Dr.Sources.Volumes.Planning;
 /// <summary>Chooses the volumes to restore, and their hosts. Pure.</summary>
 internal static class VolumesPlanner
 {
-
     /// <summary>The restored etcd has the PersistentVolumes as they were captured.</summary>
     public static VolumesRestorePlan ForRebuild(Inventory inventory, IReadOnlyList<VolumeSnapshot> snapshots)
     {
@@ -64,7 +62,8 @@ internal static class VolumesPlanner
             var volume = VolumeOf(cluster, inventory.RequiredVolumes, snapshot);
             var claim = volume?.Claim ?? snapshot.Name;
             RefuseUsed(claim, cluster.Pods);
-            var isPending = cluster.Claims.TryGetValue(claim, out var found) && found.TextAt("spec", "volumeName") is null;
+            var isPending =
+                cluster.Claims.TryGetValue(claim, out var found) && found.TextAt("spec", "volumeName") is null;
             if (isPending || volume is { Claim: not null, MountedType: not null })
             {
                 fills.Add(new(snapshot, claim, FillMode.ExistingClaim) { Replaces = !isPending });
@@ -94,18 +93,18 @@ internal static class VolumesPlanner
     public static Finding Skip(VolumeSnapshot snapshot, DrException cause) =>
         Finding.Of(Severity.Warning, Codes.Volumes.NotRestored, snapshot.Name, cause);
 
-
     /// <exception cref="DrException">One of the pods uses the claim.</exception>
     public static void RefuseUsed(string claim, IEnumerable<ClusterPod> pods)
     {
-        if (pods.Where(pod => pod.Claims.Contains(claim)).Select(pod => pod.Name).ToList() is [_, ..] users)
+        if (pods.Where(pod => pod.Claims.Contains(claim)).ToList() is [_, ..] users)
         {
             throw new DrException(
                 ErrorCode.Failed,
-                $"will not restore the volume {claim}: it is used by the pod {string.Join(", ", users)}",
-                users.TrueForAll(pod => pod.Contains($"/{ClusterStorage.HelperPrefix}", StringComparison.Ordinal))
-                    ? "another restore is running, or was killed: resume that run, or delete its helper pod"
+                $"will not restore the volume {claim}: it is used by the pod {string.Join(", ", users.Select(pod => pod.Name))}",
+                users.TrueForAll(pod => pod.IsHelper)
+                    ? "a backup or another restore is running, or was killed: wait for it, resume it, or delete that pod"
                     : "scale the workload to 0 replicas and wait until its pods are gone; a pod on a lost node needs `kubectl delete pod --force`"
+                        + (users.TrueForAll(pod => pod.IsWaiting) ? $". Or, {FillPlanner.RefillHint(claim)}" : "")
             );
         }
     }
@@ -162,7 +161,11 @@ internal static class VolumesPlanner
         ];
 
     // If the claim was deleted, the volume that it released still takes the data. A volume that a claim has taken since does only by its name.
-    private static ClusterVolume? VolumeOf(ClusterStorage cluster, VolumesInventory inventory, VolumeSnapshot snapshot) =>
+    private static ClusterVolume? VolumeOf(
+        ClusterStorage cluster,
+        VolumesInventory inventory,
+        VolumeSnapshot snapshot
+    ) =>
         cluster.Volumes.FirstOrDefault(bound => bound.Name == snapshot.Name)
         ?? (
             cluster.Find(snapshot.Volume) is { } same
@@ -171,13 +174,23 @@ internal static class VolumesPlanner
                 : null
         );
 
-    private static VolumeTarget TargetIn(ClusterStorage cluster, Inventory inventory, VolumeSnapshot snapshot, ClusterVolume? volume)
+    private static VolumeTarget TargetIn(
+        ClusterStorage cluster,
+        Inventory inventory,
+        VolumeSnapshot snapshot,
+        ClusterVolume? volume
+    )
     {
         if (volume?.Path is null)
         {
             var (why, hint) =
-                cluster.LacksVolume(snapshot.Name) ? ("its PersistentVolume does not exist", FillPlanner.RefillHint(snapshot.Name))
-                : snapshot.IsUnbound() ? ("it is gone, is not a directory of a node, or has a claim now", $"bind a claim to it, and add --select PersistentVolume/{snapshot.Volume}")
+                cluster.LacksVolume(snapshot.Name)
+                    ? ("its PersistentVolume does not exist", FillPlanner.RefillHint(snapshot.Name))
+                : snapshot.IsUnbound()
+                    ? (
+                        "it is gone, is not a directory of a node, or has a claim now",
+                        $"bind a claim to it, and add --select PersistentVolume/{snapshot.Volume}"
+                    )
                 : (
                     volume is null ? "the cluster has no such claim" : $"its type is now {volume.Type}",
                     $"create the claim with a file system, or restore it with its files: `dr-restore restore pvc/{snapshot.Name}`"
@@ -194,7 +207,10 @@ internal static class VolumesPlanner
                 $"add {node} under hosts; if it is lost, name its replacement under volumes.nodes"
             );
         return cluster.Nodes.ContainsKey(host)
-            ? new VolumeTarget(snapshot, volume.Volume, volume.Path, node, host) { Claim = snapshot.IsUnbound() ? volume.Claim : null }
+            ? new VolumeTarget(snapshot, volume.Volume, volume.Path, node, host)
+            {
+                Claim = snapshot.IsUnbound() ? volume.Claim : null,
+            }
             : throw new DrException(
                 ErrorCode.Usage,
                 $"cannot restore the volume {snapshot.Name} onto {host}: the cluster has no node of that name",
@@ -223,5 +239,4 @@ internal static class VolumesPlanner
         inventory
             .Hosts.FirstOrDefault(host => host.Name == inventory.RequiredVolumes.Nodes.GetValueOrDefault(node, node))
             ?.Name;
-
 }

@@ -72,9 +72,7 @@ internal static class VolumesSteps
             MoveBack
         )
             .AfterBarriers(PlanBarrier.StateRestored, PlanBarrier.ApiReady, PlanBarrier.NodesReplaced)
-            .AfterBarriers(
-                volumes.Fills.Count > 0 ? [PlanBarrier.ObjectsWritten] : []
-            )
+            .AfterBarriers(volumes.Fills.Count > 0 ? [PlanBarrier.ObjectsWritten] : [])
             .BeforeBarriers(PlanBarrier.WorkloadsCanStart, PlanBarrier.Finished);
     }
 
@@ -94,6 +92,10 @@ internal static class VolumesSteps
                     .BeforeBarriers(PlanBarrier.LostVolumesBlocked, PlanBarrier.ReadyToReschedule),
                 fill.AfterBarriers(PlanBarrier.NodesReplaced),
             ]
-            : [fill.AfterBarriers(PlanBarrier.Claimed, PlanBarrier.Staged, PlanBarrier.ClaimsHeld).BeforeBarriers(PlanBarrier.StateRestored)];
+            :
+            [
+                fill.AfterBarriers(PlanBarrier.Claimed, PlanBarrier.Staged, PlanBarrier.ClaimsHeld)
+                    .BeforeBarriers(PlanBarrier.StateRestored),
+            ];
     }
 }

@@ -65,7 +65,18 @@ internal sealed class ClaimFiles(VolumeTools tools, TargetApi api)
         plan = plan with
         {
             Inventory = plan.Inventory with { Hosts = hosts },
-            Claims = [.. claims.Select(claim => claim with { HasFiles = found.Exists(pair => pair.Claim == claim), IsHeld = volumes.Fills.Any(fill => fill.Claim == claim.Name && fill.Mode is FillMode.NewClaim or FillMode.RetainedStorage), })],
+            Claims =
+            [
+                .. claims.Select(claim =>
+                    claim with
+                    {
+                        HasFiles = found.Exists(pair => pair.Claim == claim),
+                        IsHeld = volumes.Fills.Any(fill =>
+                            fill.Claim == claim.Name && fill.Mode is FillMode.NewClaim or FillMode.RetainedStorage
+                        ),
+                    }
+                ),
+            ],
         };
         return (plan, volumes with { Warnings = [.. unpinned.Select(pair => Unpinned(pair.Snapshot))] });
     }

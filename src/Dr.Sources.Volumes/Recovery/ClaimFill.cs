@@ -1,16 +1,13 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dr.Errors;
-using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.Json;
 using Dr.Modules.Restores;
-using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Cluster;
-using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Restic;
 
@@ -46,7 +43,8 @@ internal sealed class ClaimFill
 
     // A new volume may wait for its driver, which a rebuild has only just started. One that exists mounts soon, or is lost.
     private TimeSpan Timeout =>
-        _context.Plan.Inventory.RequiredVolumes.MountTimeout ?? TimeSpan.FromMinutes(Fill.Mode == FillMode.RetainedStorage ? 2 : 10);
+        _context.Plan.Inventory.RequiredVolumes.MountTimeout
+        ?? TimeSpan.FromMinutes(Fill.Mode == FillMode.RetainedStorage ? 2 : 10);
 
     /// <summary>Holds the claim, unless this run has bound it already.</summary>
     /// <exception cref="DrException">The claim cannot be held.</exception>
@@ -60,14 +58,23 @@ internal sealed class ClaimFill
 
     /// <param name="node">Where the volume is to be mounted; null if there is none.</param>
     /// <exception cref="DrException">The claim has not got its files.</exception>
-    public async Task<FilledVolume> RunAsync(FillNodes nodes, JsonObject? node, JsonObject? storageClass, CancellationToken cancellationToken)
+    public async Task<FilledVolume> RunAsync(
+        FillNodes nodes,
+        JsonObject? node,
+        JsonObject? storageClass,
+        CancellationToken cancellationToken
+    )
     {
         if (await ReadRecordAsync(cancellationToken) is not { } filled)
         {
             try
             {
                 filled = await FillAsync(nodes, node, storageClass, cancellationToken);
-                await new LocalHost("this machine", _api.Clock).PutAsync(_record, new MemoryStream(DrJson.ToBytes(filled)), CancellationToken.None);
+                await new LocalHost("this machine", _api.Clock).PutAsync(
+                    _record,
+                    new MemoryStream(DrJson.ToBytes(filled)),
+                    CancellationToken.None
+                );
             }
             catch (Exception exception) when (exception is DrException or OperationCanceledException)
             {
@@ -92,8 +99,14 @@ internal sealed class ClaimFill
             await _hold.BindAsync(held, filled.Volume, cancellationToken);
         }
 
-        await _temporary.EndAsync(bound ?? filled.Volume, await _hold.ReadFormerAsync(cancellationToken), cancellationToken);
-        var isRetained = Fill is { Mode: FillMode.LostStorage, Volume: { } former } && await _api.FindAsync(VolumeObjects.NameOf(former), cancellationToken) is not null;
+        await _temporary.EndAsync(
+            bound ?? filled.Volume,
+            await _hold.ReadFormerAsync(cancellationToken),
+            cancellationToken
+        );
+        var isRetained =
+            Fill is { Mode: FillMode.LostStorage, Volume: { } former }
+            && await _api.FindAsync(VolumeObjects.NameOf(former), cancellationToken) is not null;
         return filled with
         {
             Volume = bound ?? filled.Volume,
@@ -101,13 +114,21 @@ internal sealed class ClaimFill
         };
     }
 
-    private async Task<FilledVolume> FillAsync(FillNodes nodes, JsonObject? node, JsonObject? storageClass, CancellationToken cancellationToken)
+    private async Task<FilledVolume> FillAsync(
+        FillNodes nodes,
+        JsonObject? node,
+        JsonObject? storageClass,
+        CancellationToken cancellationToken
+    )
     {
         ClusterPod pod;
         try
         {
             await (IsHeld ? BorrowAsync(node, storageClass, cancellationToken) : RefuseUsedAsync(cancellationToken));
-            var description = _pod.Describe(_mounted.Name, await nodes.FindImageAsync(), node) with { Nodes = nodes.Allowed };
+            var description = _pod.Describe(_mounted.Name, await nodes.FindImageAsync(), node) with
+            {
+                Nodes = nodes.Allowed,
+            };
             pod = await _pod.StartAsync(description, Timeout, Report, cancellationToken);
         }
         catch (TimeoutException exception)
@@ -117,7 +138,7 @@ internal sealed class ClaimFill
                 $"cannot restore the volume {Fill.Claim}: it was not mounted within {HumanText.Duration(Timeout)}: {exception.Message}",
                 Fill.IsNew
                     ? $"check that the driver of its storage class runs, and has room for the volume on {node.TextAt("metadata", "name")}"
-                    : $"check that its driver runs; {FillPlanner.RefillHint(Fill.Claim)}, and repeat this command",
+                    : $"{FillPlanner.RefillHint(Fill.Claim)}, and start this restore again. Otherwise check that its driver runs",
                 exception
             );
         }
@@ -141,7 +162,9 @@ internal sealed class ClaimFill
         var held = await _hold.ReadAsync(cancellationToken);
         var volume =
             !Fill.IsNew ? Fill.Volume
-            : held.Annotation(VolumePlacement.OwnVolume) is { } own && await _api.FindAsync(VolumeObjects.NameOf(own), cancellationToken) is not null ? own
+            : held.Annotation(HeldClaims.OwnVolume) is { } own
+            && await _api.FindAsync(VolumeObjects.NameOf(own), cancellationToken) is not null
+                ? own
             : null;
         if (volume is null && ClaimHold.ProvisionerOf(held, storageClass) is { } provisioner)
         {
@@ -162,10 +185,20 @@ internal sealed class ClaimFill
         await _temporary.CreateAsync(held, volume, cancellationToken);
     }
 
-    private async Task<FilledVolume> WriteAsync(FillNodes nodes, ClusterPod pod, string name, CancellationToken cancellationToken)
+    private async Task<FilledVolume> WriteAsync(
+        FillNodes nodes,
+        ClusterPod pod,
+        string name,
+        CancellationToken cancellationToken
+    )
     {
-        var volume = new ClusterVolume(await _api.FindAsync(VolumeObjects.NameOf(name), cancellationToken) ?? throw NotMounted(pod));
-        var result = new FilledVolume(Fill.Claim, name) { IsUnpinned = volume is { Path: not null, HasAffinity: false } && nodes.Count > 1 };
+        var volume = new ClusterVolume(
+            await _api.FindAsync(VolumeObjects.NameOf(name), cancellationToken) ?? throw NotMounted(pod)
+        );
+        var result = new FilledVolume(Fill.Claim, name)
+        {
+            IsUnpinned = volume is { Path: not null, HasAffinity: false } && nodes.Count > 1,
+        };
         NodeRestic node;
         try
         {
@@ -178,7 +211,13 @@ internal sealed class ClaimFill
 
         var mount = (await KubeletMounts.ReadAsync(node.Host, null, cancellationToken)).Find(name, pod.Uid);
         // The kubelet does not mount a hostPath volume, such as those of the local-path provisioner.
-        var target = new VolumeTarget(Fill.Snapshot, name, mount ?? volume.Path ?? throw NotMounted(pod), pod.Node!, pod.Node!);
+        var target = new VolumeTarget(
+            Fill.Snapshot,
+            name,
+            mount ?? volume.Path ?? throw NotMounted(pod),
+            pod.Node!,
+            pod.Node!
+        );
         _context.Report($"{Fill.Claim}, {HumanText.Size(Fill.Snapshot.Bytes)}, on {pod.Node}");
         var files = new NodeVolume(_context.Plan.Run, target, node.Folder, mount is not null);
         var (state, refused) = await files.StageAsync(node, !Fill.Replaces, cancellationToken);
@@ -189,27 +228,42 @@ internal sealed class ClaimFill
 
         await (IsHeld ? _hold.ReadAsync(cancellationToken) : RefuseUsedAsync(cancellationToken));
         // A backup must not take the last snapshot for the current state.
-        await _objects.AnnotateAsync(_hold.Name, new() { ["dr-restore/filled-by"] = $"{_context.Plan.Run}" }, cancellationToken);
+        await _objects.AnnotateAsync(
+            _hold.Name,
+            new() { [HeldClaims.FilledBy] = $"{_context.Plan.Run}" },
+            cancellationToken
+        );
         var old = await files.PlaceAsync(node.Host, cancellationToken);
-        return result with { OldData = [.. old.Select(path => $"{Fill.Claim}:/{Path.GetFileName(path)}")], RefusedAttributes = refused };
+        return result with
+        {
+            OldData = [.. old.Select(path => $"{Fill.Claim}:/{Path.GetFileName(path)}")],
+            RefusedAttributes = refused,
+        };
     }
 
     private async Task<FilledVolume?> ReadRecordAsync(CancellationToken cancellationToken) =>
-        File.Exists(_record) ? JsonSerializer.Deserialize<FilledVolume>(await File.ReadAllBytesAsync(_record, cancellationToken), DrJson.Options) : null;
+        File.Exists(_record)
+            ? JsonSerializer.Deserialize<FilledVolume>(
+                await File.ReadAllBytesAsync(_record, cancellationToken),
+                DrJson.Options
+            )
+            : null;
 
     /// <returns>The filled volume, if the claim has it. An earlier release gave it the name of the lost one.</returns>
     private async Task<string?> FindBoundAsync(FilledVolume? filled, CancellationToken cancellationToken) =>
         filled is not null
         && await _api.FindAsync(_hold.Name, cancellationToken) is { } claim
         && claim.TextAt("spec", "volumeName") is { } name
-        && (name == filled.Volume || claim.Annotation(HeldClaims.Refilled) == $"{_context.Plan.Run}")
+        && (name == filled.Volume || claim.Annotation("dr-restore/refilled") == $"{_context.Plan.Run}")
             ? name
             : null;
 
     private async Task RefuseUsedAsync(CancellationToken cancellationToken) =>
         VolumesPlanner.RefuseUsed(
             Fill.Claim,
-            (await ClusterStorage.ReadUsersAsync(_api, Fill.Claim, null, cancellationToken)).Where(pod => pod.Name != _pod.Name)
+            (await ClusterStorage.ReadUsersAsync(_api, Fill.Claim, null, cancellationToken)).Where(pod =>
+                pod.Name != _pod.Name
+            )
         );
 
     private HostException NotMounted(ClusterPod pod) =>

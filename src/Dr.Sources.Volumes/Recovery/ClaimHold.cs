@@ -1,17 +1,10 @@
 using System.Text.Json.Nodes;
 using Dr.Errors;
-using Dr.Findings;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Infrastructure.Wording;
-using Dr.Json;
 using Dr.Modules.Restores;
-using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Cluster;
-using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
-using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Recovery;
 
@@ -44,7 +37,10 @@ internal sealed class ClaimHold(ApiClient api, StepContext context, VolumeFill f
                 await TakeOnceAsync(cancellationToken);
                 break;
             }
-            catch (ClusterException exception) when (exception.Kind is ClusterErrorKind.AlreadyExists or ClusterErrorKind.Conflict && attempt < MaxAttempts)
+            catch (ClusterException exception)
+                when (exception.Kind is ClusterErrorKind.AlreadyExists or ClusterErrorKind.Conflict
+                    && attempt < MaxAttempts
+                )
             {
                 // The next attempt reads the claim again.
             }
@@ -55,16 +51,25 @@ internal sealed class ClaimHold(ApiClient api, StepContext context, VolumeFill f
         {
             if (pod is { Node: not null, IsWaiting: true })
             {
-                await api.DeleteAsync(new(ApiTypes.Pods, Name.Namespace, pod.Placement!.Pod), cancellationToken, isGraceful: true);
+                await api.DeleteAsync(
+                    new(ApiTypes.Pods, Name.Namespace, pod.Placement!.Pod),
+                    cancellationToken,
+                    isGraceful: true
+                );
             }
         }
     }
 
     /// <exception cref="DrException">This run no longer holds it.</exception>
     public async Task<JsonObject> ReadAsync(CancellationToken cancellationToken) =>
-        await api.FindAsync(Name, cancellationToken) is { } claim && HeldClaims.IsHeld(claim) && claim.Annotation(HeldClaims.HeldBy) == _run
+        await api.FindAsync(Name, cancellationToken) is { } claim
+        && HeldClaims.IsHeld(claim)
+        && claim.Annotation(HeldClaims.HeldBy) == _run
             ? claim
-            : throw Failure("the claim was deleted, or another run has taken it over", "wait for the other run, or restore the claim again");
+            : throw Failure(
+                "the claim was deleted, or another run has taken it over",
+                "wait for the other run, or restore the claim again"
+            );
 
     /// <summary>The PersistentVolume that the claim has had before this run; null if there is none.</summary>
     public async Task<JsonObject?> ReadFormerAsync(CancellationToken cancellationToken) =>
@@ -75,14 +80,22 @@ internal sealed class ClaimHold(ApiClient api, StepContext context, VolumeFill f
     /// <param name="node">Where a volume that is tied to a node is to be.</param>
     /// <returns>The name of the new PersistentVolume.</returns>
     /// <exception cref="TimeoutException">There is none in time. The message says why.</exception>
-    public async Task<string> ProvisionAsync(string provisioner, string? node, Poll poll, CancellationToken cancellationToken)
+    public async Task<string> ProvisionAsync(
+        string provisioner,
+        string? node,
+        Poll poll,
+        CancellationToken cancellationToken
+    )
     {
         do
         {
             var claim = await ReadAsync(cancellationToken);
             var own = await api.ListAsync(
                 ApiTypes.Volumes,
-                volume => volume.TextAt("spec", "claimRef", "uid") == claim.TextAt("metadata", "uid") ? volume.TextAt("metadata", "name") : null,
+                volume =>
+                    volume.TextAt("spec", "claimRef", "uid") == claim.TextAt("metadata", "uid")
+                        ? volume.TextAt("metadata", "name")
+                        : null,
                 cancellationToken
             );
             if (own.OfType<string>().FirstOrDefault() is { } volume)
@@ -91,11 +104,19 @@ internal sealed class ClaimHold(ApiClient api, StepContext context, VolumeFill f
             }
 
             // A provisioner removes the node from the claim if it cannot use that yet.
-            await RequestAsync(provisioner, claim.Annotation(HeldClaims.ProvisionerAnnotations[0]) is null ? node : claim.Annotation(HeldClaims.SelectedNode) ?? node, cancellationToken);
+            await RequestAsync(
+                provisioner,
+                claim.Annotation(HeldClaims.ProvisionerAnnotations[0]) is null
+                    ? node
+                    : claim.Annotation(HeldClaims.SelectedNode) ?? node,
+                cancellationToken
+            );
             poll.Report($"waiting for a volume from {provisioner}");
         } while (await poll.NextAsync(cancellationToken));
 
-        throw new TimeoutException(await HelperPod.LastWarningAsync(api, Name, cancellationToken) ?? $"{provisioner} has created no volume");
+        throw new TimeoutException(
+            await HelperPod.LastWarningAsync(api, Name, cancellationToken) ?? $"{provisioner} has created no volume"
+        );
     }
 
     /// <summary>Ends the request. Otherwise the provisioner would create a deleted volume again.</summary>
@@ -103,16 +124,25 @@ internal sealed class ClaimHold(ApiClient api, StepContext context, VolumeFill f
 
     /// <summary>Lets a later run find the volume, while a temporary claim has it.</summary>
     public Task NoteAsync(string volume, CancellationToken cancellationToken) =>
-        _objects.AnnotateAsync(Name, new() { [VolumePlacement.OwnVolume] = volume }, cancellationToken);
+        _objects.AnnotateAsync(Name, new() { [HeldClaims.OwnVolume] = volume }, cancellationToken);
 
     /// <summary>The volume must name the claim already. Pods can then start.</summary>
     /// <param name="claim">From <see cref="ReadAsync"/>.</param>
     public Task BindAsync(JsonObject claim, string volume, CancellationToken cancellationToken)
     {
-        var annotations = new JsonObject { [HeldClaims.HeldBy] = null, [VolumePlacement.OwnVolume] = null };
+        var annotations = new JsonObject { [HeldClaims.HeldBy] = null, [HeldClaims.OwnVolume] = null };
+        if (fill.IsNew)
+        {
+            annotations[HeldClaims.RefilledBy] = _run;
+        }
+
         return api.PatchAsync(
             Name,
-            new { Metadata = new { Uid = claim.TextAt("metadata", "uid"), Annotations = annotations }, Spec = new { VolumeName = volume } },
+            new
+            {
+                Metadata = new { Uid = claim.TextAt("metadata", "uid"), Annotations = annotations },
+                Spec = new { VolumeName = volume },
+            },
             cancellationToken
         );
     }
@@ -125,7 +155,11 @@ internal sealed class ClaimHold(ApiClient api, StepContext context, VolumeFill f
         if (live is not null && live.TextAt("spec", "volumeName") is null && PlannedClaim.ClassOf(live) == wanted)
         {
             var annotations = new JsonObject { [HeldClaims.BindCompleted] = "yes", [HeldClaims.HeldBy] = _run };
-            var metadata = new { ResourceVersion = live.TextAt("metadata", "resourceVersion"), Annotations = annotations };
+            var metadata = new
+            {
+                ResourceVersion = live.TextAt("metadata", "resourceVersion"),
+                Annotations = annotations,
+            };
             await api.PatchAsync(Name, new { Metadata = metadata }, cancellationToken);
             return;
         }
@@ -135,16 +169,26 @@ internal sealed class ClaimHold(ApiClient api, StepContext context, VolumeFill f
             await DeleteAsync(live, cancellationToken);
         }
 
-        await _objects.CreateAsync(Name, Held(original ?? await DescribeAsync(cancellationToken), wanted), cancellationToken);
+        await _objects.CreateAsync(
+            Name,
+            Held(original ?? await DescribeAsync(cancellationToken), wanted),
+            cancellationToken
+        );
     }
 
     // A held claim has its new class already.
     private string ClassOf(JsonObject? claim) =>
         fill.Request.TextAt("storageClassName")
         ?? (
-            claim is null ? throw Failure("the cluster has no such claim", $"restore it with `dr-restore restore pvc/{fill.Claim}`")
+            claim is null
+                ? throw Failure(
+                    "the cluster has no such claim",
+                    $"restore it with `dr-restore restore pvc/{fill.Claim}`"
+                )
             : HeldClaims.IsHeld(claim) ? PlannedClaim.ClassOf(claim)
-            : PlannedClaim.RequestOf(claim, context.Plan.Inventory.RequiredVolumes.StorageClasses).TextAt("storageClassName")!
+            : PlannedClaim
+                .RequestOf(claim, context.Plan.Inventory.RequiredVolumes.StorageClasses)
+                .TextAt("storageClassName")!
         );
 
     private async Task DeleteAsync(JsonObject claim, CancellationToken cancellationToken)
@@ -153,7 +197,10 @@ internal sealed class ClaimHold(ApiClient api, StepContext context, VolumeFill f
         var volume = name is null ? null : await api.FindAsync(VolumeObjects.NameOf(name), cancellationToken);
         if (volume is not null && (fill.Mode != FillMode.LostStorage || name != fill.Volume))
         {
-            throw Failure($"its claim has got the volume {name} meanwhile", "if that does not have the right files, stop its pods and restore the claim with --overwrite");
+            throw Failure(
+                $"its claim has got the volume {name} meanwhile",
+                "if that does not have the right files, stop its pods and restore the claim with --overwrite"
+            );
         }
 
         VolumesPlanner.RefuseUsed(fill.Claim, (await ReadUsersAsync(cancellationToken)).Where(pod => !pod.IsWaiting));
@@ -173,7 +220,9 @@ internal sealed class ClaimHold(ApiClient api, StepContext context, VolumeFill f
 
     // In a rebuild, pods have the status of the point, and no kubelet has seen their volumes.
     private async Task<List<ClusterPod>> ReadUsersAsync(CancellationToken cancellationToken) =>
-        context.Plan.RequiredVolumes.IsRebuild ? [] : await ClusterStorage.ReadUsersAsync(api, fill.Claim, null, cancellationToken);
+        context.Plan.RequiredVolumes.IsRebuild
+            ? []
+            : await ClusterStorage.ReadUsersAsync(api, fill.Claim, null, cancellationToken);
 
     // The plan of an earlier release writes the claim and its namespace only after this step.
     private async Task<JsonObject> DescribeAsync(CancellationToken cancellationToken)
@@ -196,13 +245,7 @@ internal sealed class ClaimHold(ApiClient api, StepContext context, VolumeFill f
             claim.RemoveWithin("spec", "selector");
         }
 
-        var annotations = claim.ObjectAt("metadata", "annotations")!;
-        annotations.Remove(VolumePlacement.OwnVolume);
-        if (fill.Mode == FillMode.LostStorage)
-        {
-            annotations[HeldClaims.Refilled] = _run;
-        }
-
+        claim.ObjectAt("metadata")!.RemoveWithin("annotations", HeldClaims.OwnVolume);
         claim["spec"]!["storageClassName"] = storageClass;
         return claim;
     }
@@ -214,5 +257,6 @@ internal sealed class ClaimHold(ApiClient api, StepContext context, VolumeFill f
         return _objects.AnnotateAsync(Name, annotations, cancellationToken);
     }
 
-    private DrException Failure(string why, string hint) => new(ErrorCode.Failed, $"cannot restore the volume {fill.Claim}: {why}", hint);
+    private DrException Failure(string why, string hint) =>
+        new(ErrorCode.Failed, $"cannot restore the volume {fill.Claim}: {why}", hint);
 }

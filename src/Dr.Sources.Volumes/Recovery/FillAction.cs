@@ -1,17 +1,12 @@
 using System.Collections.Concurrent;
-using System.Runtime.ExceptionServices;
-using System.Text.Json.Nodes;
 using Dr.Errors;
 using Dr.Findings;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
-using Dr.Json;
 using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Cluster;
-using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Restic;
 
@@ -32,10 +27,15 @@ internal sealed class FillAction(VolumeTools tools, RestoreSource.FromPoint sour
         using var client = await api.ConnectAsync(cancellationToken);
         var restic = await LocalRestic.OpenAsync(tools, source, cancellationToken);
         var fills = volumes
-            .Fills.Where(fill => !volumes.IsRebuild || context.Facts<BlockedClaims>(VolumesSteps.Block).Claims.Contains(fill.Claim))
+            .Fills.Where(fill =>
+                !volumes.IsRebuild || context.Facts<BlockedClaims>(VolumesSteps.Block).Claims.Contains(fill.Claim)
+            )
             .Select(fill => new ClaimFill(client, context, fill))
             .ToList();
-        var (filled, failures) = (new ConcurrentDictionary<VolumeFill, FilledVolume>(), new ConcurrentDictionary<VolumeFill, DrException>());
+        var (filled, failures) = (
+            new ConcurrentDictionary<VolumeFill, FilledVolume>(),
+            new ConcurrentDictionary<VolumeFill, DrException>()
+        );
         await EachAsync((claim, stop) => claim.PrepareAsync(stop));
 
         var cluster = await ClusterStorage.ReadAsync(client, needsNodes: true, cancellationToken);
@@ -51,19 +51,7 @@ internal sealed class FillAction(VolumeTools tools, RestoreSource.FromPoint sour
             }
         );
 
-        // The run continues unless it would write workloads. Those that exist wait for their held claims.
-        return plan.KindOfVolumes() == VolumesKind.WithClaims && volumes.Fills.Where(failures.ContainsKey).ToList() is [var first, .. var more]
-            ? throw new DrException(
-                failures[first].Code,
-                failures[first].Message + (more.Count == 0 ? "" : $"; also not restored: {string.Join(", ", more.Select(fill => fill.Claim))}"),
-                failures[first].Hint,
-                failures[first]
-            )
-            : StepOutcome.With(
-                $"{HumanText.Count(filled.Values.Count(volume => !volume.IsKept), "volume")} filled and checked",
-                new FilledVolumes([.. filled.Values]),
-                [.. failures.Select(failure => Failed(plan, failure.Key, failure.Value))]
-            );
+        return OutcomeOf(plan, [.. filled.Values], failures);
 
         Task EachAsync(Func<ClaimFill, CancellationToken, Task> work) =>
             Parallel.ForEachAsync(
@@ -83,7 +71,38 @@ internal sealed class FillAction(VolumeTools tools, RestoreSource.FromPoint sour
             );
     }
 
-    private static async Task<VolumePlacement> PlaceAsync(ApiClient client, RestorePlan plan, ClusterStorage cluster, FillNodes nodes, CancellationToken cancellationToken)
+    // The run continues unless it would write workloads. Those that exist wait for their held claims.
+    private static StepOutcome OutcomeOf(
+        RestorePlan plan,
+        IReadOnlyList<FilledVolume> filled,
+        IReadOnlyDictionary<VolumeFill, DrException> failures
+    ) =>
+        plan.KindOfVolumes() == VolumesKind.WithClaims
+        && plan.RequiredVolumes.Fills.Where(failures.ContainsKey).ToList() is [var first, .. var more]
+            ? throw new DrException(
+                failures[first].Code,
+                failures[first].Message
+                    + (
+                        more.Count == 0
+                            ? ""
+                            : $"; also not restored: {string.Join(", ", more.Select(fill => fill.Claim))}"
+                    ),
+                failures[first].Hint,
+                failures[first]
+            )
+            : StepOutcome.With(
+                $"{HumanText.Count(filled.Count(volume => !volume.IsKept), "volume")} filled and checked",
+                new FilledVolumes(filled),
+                [.. failures.Select(failure => Failed(plan, failure.Key, failure.Value))]
+            );
+
+    private static async Task<VolumePlacement> PlaceAsync(
+        ApiClient client,
+        RestorePlan plan,
+        ClusterStorage cluster,
+        FillNodes nodes,
+        CancellationToken cancellationToken
+    )
     {
         var classes = await client.ListAsync(ApiTypes.StorageClasses, item => item, cancellationToken);
         return new(plan.RequiredVolumes, plan.Inventory.RequiredVolumes, cluster, nodes.Allowed)
@@ -98,7 +117,11 @@ internal sealed class FillAction(VolumeTools tools, RestoreSource.FromPoint sour
     }
 
     // If a driver does not run, each of its volumes would wait in turn.
-    private static void RefuseStalled(VolumeFill fill, IReadOnlyDictionary<VolumeFill, DrException> failures, IEnumerable<VolumeFill> filled)
+    private static void RefuseStalled(
+        VolumeFill fill,
+        IReadOnlyDictionary<VolumeFill, DrException> failures,
+        IEnumerable<VolumeFill> filled
+    )
     {
         var storageClass = FillPlanner.ClassOf(fill.Snapshot);
         if (
@@ -113,7 +136,8 @@ internal sealed class FillAction(VolumeTools tools, RestoreSource.FromPoint sour
             );
         }
 
-        bool IsAlike(VolumeFill other) => other.IsNew == fill.IsNew && FillPlanner.ClassOf(other.Snapshot) == storageClass;
+        bool IsAlike(VolumeFill other) =>
+            other.IsNew == fill.IsNew && FillPlanner.ClassOf(other.Snapshot) == storageClass;
     }
 
     private static Finding Failed(RestorePlan plan, VolumeFill fill, DrException error) =>

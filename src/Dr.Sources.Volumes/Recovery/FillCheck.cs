@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Modules.Restores;
 using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
@@ -46,8 +45,13 @@ internal static class FillCheck
             else if (filled.IsKept)
             {
                 // A new volume that holds data may be another application's.
-                var hasSurvived = fill is { IsNew: false, IsRecreated: false } && context.Plan.RequiredVolumes.KeepsFiles && !filled.IsUnread;
-                var why = filled.IsUnread ? "can be mounted, but Dr could not log in to its node to read it" : "holds data";
+                var hasSurvived =
+                    fill is { IsNew: false, IsRecreated: false }
+                    && context.Plan.RequiredVolumes.KeepsFiles
+                    && !filled.IsUnread;
+                var why = filled.IsUnread
+                    ? "can be mounted, but Dr could not log in to its node to read it"
+                    : "holds data";
                 findings.Add(ClaimTargets.Kept(snapshot.Name, $"the volume {filled.Volume} {why}", hasSurvived));
             }
             else

@@ -1,12 +1,7 @@
 using System.Collections.Concurrent;
-using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using Dr.Errors;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.KubernetesApi;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Cluster;
-using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Restic;
 

@@ -85,6 +85,13 @@ internal sealed class MoveAction(string name, TargetApi api) : IStepAction
                 )),
             ],
             ReattachedVolumes = Survivors(context) is [_, ..] survivors ? survivors : null,
+            NewVolumes = filled
+                .Select(pair => pair.Filled.Volume)
+                .Except(filled.Select(pair => pair.Snapshot.Volume))
+                .ToList()
+                is [_, ..] made
+                ? made
+                : null,
             RestoredClaims = context.Plan.Claims is null
                 ? null
                 :

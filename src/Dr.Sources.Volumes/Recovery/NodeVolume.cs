@@ -41,7 +41,11 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
     /// <param name="keep">Whether a volume that holds data is left as it is.</param>
     /// <returns>A constant of <see cref="VolumeScripts"/>, and the extended attributes that the file system has not accepted.</returns>
     /// <exception cref="HostException">The files cannot be restored.</exception>
-    public async Task<(string State, string[] Refused)> StageAsync(NodeRestic node, bool keep, CancellationToken cancellationToken)
+    public async Task<(string State, string[] Refused)> StageAsync(
+        NodeRestic node,
+        bool keep,
+        CancellationToken cancellationToken
+    )
     {
         // A restore may have no write access to the store, so it cannot keep a prune from repacking the data.
         for (var attempt = 1; ; attempt++)
@@ -49,7 +53,10 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
             var indexes = await node.Files.ListAsync(ResticFile.Index, cancellationToken);
             try
             {
-                var words = (await StageOnceAsync(node, keep, cancellationToken)).Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries);
+                var words = (await StageOnceAsync(node, keep, cancellationToken)).Split(
+                    [' ', '\n'],
+                    StringSplitOptions.RemoveEmptyEntries
+                );
                 return (words.FirstOrDefault(""), [.. words.Skip(1)]);
             }
             catch (HostException) when (attempt < MaxAttempts)

@@ -1,17 +1,9 @@
 using System.Text.Json.Nodes;
 using Dr.Errors;
-using Dr.Findings;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Infrastructure.Wording;
 using Dr.Json;
 using Dr.Modules.Restores;
-using Dr.Recovery;
-using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Cluster;
-using Dr.Sources.Volumes.Format;
-using Dr.Sources.Volumes.Planning;
-using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Recovery;
 
@@ -51,11 +43,17 @@ internal sealed class OtherRecords(ApiClient api, VolumeObjects objects, string 
     /// <param name="volume">The PersistentVolume that has the files.</param>
     public async Task DetachLonghornAsync(string volume, CancellationToken cancellationToken)
     {
-        var handle = (await api.FindAsync(VolumeObjects.NameOf(volume), cancellationToken)).TextAt("spec", "csi", "volumeHandle");
+        var handle = (await api.FindAsync(VolumeObjects.NameOf(volume), cancellationToken)).TextAt(
+            "spec",
+            "csi",
+            "volumeHandle"
+        );
         foreach (var (name, status) in await ListLonghornAsync(cancellationToken))
         {
             var namesVolume = status.TextAt("pvName") == volume;
-            var namesClaim = $"{status.TextAt("namespace")}/{status.TextAt("pvcName")}" == claim && string.IsNullOrEmpty(status.TextAt("lastPVCRefAt"));
+            var namesClaim =
+                $"{status.TextAt("namespace")}/{status.TextAt("pvcName")}" == claim
+                && string.IsNullOrEmpty(status.TextAt("lastPVCRefAt"));
             if (name.Name != handle && (namesVolume || namesClaim))
             {
                 var correction = new JsonObject { ["lastPVCRefAt"] = $"{api.Clock.GetUtcNow().UtcDateTime:s}Z" };
@@ -70,17 +68,29 @@ internal sealed class OtherRecords(ApiClient api, VolumeObjects objects, string 
         }
     }
 
-    private async Task<IReadOnlyList<(ObjectName Name, JsonNode? Status)>> ListLonghornAsync(CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<(ObjectName Name, JsonNode? Status)>> ListLonghornAsync(
+        CancellationToken cancellationToken
+    )
     {
         const string Group = "longhorn.io";
         var groups = await api.GetJsonAsync("list the API groups", "/apis", cancellationToken);
-        if (groups.ListAt("groups").FirstOrDefault(group => group.TextAt("name") == Group).TextAt("preferredVersion", "version") is not { } version)
+        if (
+            groups
+                .ListAt("groups")
+                .FirstOrDefault(group => group.TextAt("name") == Group)
+                .TextAt("preferredVersion", "version")
+            is not { } version
+        )
         {
             return [];
         }
 
         var type = new ResourceType(Group, version, "Volume", "volumes", IsNamespaced: true);
-        return await api.ListAsync(type, found => (ObjectName.Of(type, found), found.At("status", "kubernetesStatus")), cancellationToken);
+        return await api.ListAsync(
+            type,
+            found => (ObjectName.Of(type, found), found.At("status", "kubernetesStatus")),
+            cancellationToken
+        );
     }
 
     // The caller's volume is bound or borrowed, so another one of the same claim has no user.

@@ -38,11 +38,11 @@ internal sealed class StageAction(VolumeTools tools, HostSet hosts, RestoreSourc
             {
                 await installing;
                 context.Report($"{target.Snapshot.Name}, {HumanText.Size(target.Snapshot.Bytes)}");
-                (states[target.Volume], var refused) = await new NodeVolume(plan.Run, target, entry.Directory).StageAsync(
-                    node,
-                    plan.RequiredVolumes.KeepsExisting(target),
-                    cancellationToken
-                );
+                (states[target.Volume], var refused) = await new NodeVolume(
+                    plan.Run,
+                    target,
+                    entry.Directory
+                ).StageAsync(node, plan.RequiredVolumes.KeepsExisting(target), cancellationToken);
                 findings.AddRange(NodeVolume.Lacks(target.Snapshot, refused));
             }
             // The rest of the cluster is restored if the pod cannot start without its data: its volume is not moved, or its node is down.

@@ -1,17 +1,8 @@
 using System.Text.Json.Nodes;
 using Dr.Errors;
-using Dr.Findings;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Infrastructure.Wording;
-using Dr.Json;
 using Dr.Modules.Restores;
-using Dr.Recovery;
-using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Cluster;
-using Dr.Sources.Volumes.Format;
-using Dr.Sources.Volumes.Planning;
-using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Recovery;
 
@@ -24,6 +15,7 @@ internal sealed class TemporaryClaim(ApiClient api, VolumeObjects objects, Objec
 {
     private const string For = "dr-restore/for";
     private const string Policy = "dr-restore/reclaim-policy";
+    private static readonly TimeSpan s_binding = TimeSpan.FromSeconds(10);
 
     /// <summary>Removes the temporary claims and helper pods that other runs have left for the same claim.</summary>
     public async Task RemoveOthersAsync(CancellationToken cancellationToken)
@@ -44,7 +36,14 @@ internal sealed class TemporaryClaim(ApiClient api, VolumeObjects objects, Objec
     public async Task CreateAsync(JsonObject held, string? volume, CancellationToken cancellationToken)
     {
         // That of an earlier attempt is used again, unless that attempt has deleted it.
-        if (await objects.AwaitAsync(name, found => found.At("metadata", "deletionTimestamp") is null, cancellationToken) is not null)
+        if (
+            await objects.AwaitAsync(
+                name,
+                found => found.At("metadata", "deletionTimestamp") is null,
+                cancellationToken
+            )
+            is not null
+        )
         {
             return;
         }
@@ -55,12 +54,30 @@ internal sealed class TemporaryClaim(ApiClient api, VolumeObjects objects, Objec
             await RetainAsync(volume, cancellationToken);
             await PointAsync(volume, name, null, cancellationToken);
             // The controller binds a new claim at once only if it has seen that change.
-            await objects.AwaitAsync(VolumeObjects.NameOf(volume), found => found.TextAt("status", "phase") is null or "Available", cancellationToken);
+            await objects.AwaitAsync(
+                VolumeObjects.NameOf(volume),
+                found => found.TextAt("status", "phase") is null or "Available",
+                cancellationToken
+            );
             request["volumeName"] = volume;
         }
 
         var metadata = new JsonObject { ["annotations"] = new JsonObject { [For] = claim } };
-        await objects.CreateAsync(name, new JsonObject { ["metadata"] = metadata, ["spec"] = request }, cancellationToken);
+        await objects.CreateAsync(
+            name,
+            new JsonObject { ["metadata"] = metadata, ["spec"] = request },
+            cancellationToken
+        );
+        // If a provisioner updates the volume at the same time, the controller tries again only after 15 seconds, or when the claim changes.
+        for (var poll = new Poll(api.Clock, s_binding); volume is not null && await poll.NextAsync(cancellationToken); )
+        {
+            if ((await api.FindAsync(name, cancellationToken)).TextAt("status", "phase") != "Pending")
+            {
+                return;
+            }
+
+            await objects.AnnotateAsync(name, new() { ["dr-restore/waiting"] = $"{poll.Elapsed}" }, cancellationToken);
+        }
     }
 
     /// <summary>Marks a volume as borrowed.</summary>
@@ -89,16 +106,28 @@ internal sealed class TemporaryClaim(ApiClient api, VolumeObjects objects, Objec
     /// <param name="former">The claim's earlier volume, whose labels and retention apply to this one; null for none.</param>
     public async Task EndAsync(string volume, JsonObject? former, CancellationToken cancellationToken)
     {
-        if (await api.FindAsync(VolumeObjects.NameOf(volume), cancellationToken) is { } found && found.Annotation(Policy) is { } policy)
+        if (
+            await api.FindAsync(VolumeObjects.NameOf(volume), cancellationToken) is { } found
+            && found.Annotation(Policy) is { } policy
+        )
         {
-            var labels = former.ObjectAt("metadata", "labels")?.Where(label => found.Label(label.Key) is null).ToDictionary();
+            var labels = former
+                .ObjectAt("metadata", "labels")
+                ?.Where(label => found.Label(label.Key) is null)
+                .ToDictionary();
             var annotations = new JsonObject { [HeldClaims.LentBy] = null, [Policy] = null };
             await api.PatchAsync(
                 VolumeObjects.NameOf(volume),
                 new
                 {
                     Metadata = new { Labels = labels, Annotations = annotations },
-                    Spec = new { PersistentVolumeReclaimPolicy = former.TextAt("spec", "persistentVolumeReclaimPolicy") == "Retain" ? "Retain" : policy },
+                    Spec = new
+                    {
+                        PersistentVolumeReclaimPolicy = former.TextAt("spec", "persistentVolumeReclaimPolicy")
+                        == "Retain"
+                            ? "Retain"
+                            : policy,
+                    },
                 },
                 cancellationToken
             );
@@ -110,8 +139,16 @@ internal sealed class TemporaryClaim(ApiClient api, VolumeObjects objects, Objec
     private async Task<JsonObject> ReadAsync(string volume, CancellationToken cancellationToken)
     {
         var found = await api.FindAsync(VolumeObjects.NameOf(volume), cancellationToken);
-        var owner = found.At("spec", "claimRef") is { } reference ? $"{reference.TextAt("namespace")}/{reference.TextAt("name")}" : claim;
-        return found is not null && (owner == claim || owner == $"{name.Namespace}/{name.Name}" || found.Annotation(HeldClaims.LentBy) == claim)
+        var owner = found.At("spec", "claimRef") is { } reference
+            ? $"{reference.TextAt("namespace")}/{reference.TextAt("name")}"
+            : claim;
+        return
+            found is not null
+            && (
+                owner == claim
+                || owner == $"{name.Namespace}/{name.Name}"
+                || found.Annotation(HeldClaims.LentBy) == claim
+            )
             ? found
             : throw new DrException(
                 ErrorCode.Failed,
@@ -122,7 +159,17 @@ internal sealed class TemporaryClaim(ApiClient api, VolumeObjects objects, Objec
 
     private Task PointAsync(string volume, ObjectName to, string? uid, CancellationToken cancellationToken)
     {
-        var reference = new JsonObject { ["namespace"] = to.Namespace, ["name"] = to.Name, ["uid"] = uid, ["resourceVersion"] = null };
-        return api.PatchAsync(VolumeObjects.NameOf(volume), new { Spec = new { ClaimRef = reference } }, cancellationToken);
+        var reference = new JsonObject
+        {
+            ["namespace"] = to.Namespace,
+            ["name"] = to.Name,
+            ["uid"] = uid,
+            ["resourceVersion"] = null,
+        };
+        return api.PatchAsync(
+            VolumeObjects.NameOf(volume),
+            new { Spec = new { ClaimRef = reference } },
+            cancellationToken
+        );
     }
 }

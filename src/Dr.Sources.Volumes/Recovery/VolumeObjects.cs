@@ -55,7 +55,14 @@ internal sealed class VolumeObjects(ApiClient api, string folder)
     public Task CreateAsync(ObjectName name, JsonObject content, CancellationToken cancellationToken)
     {
         content.Remove("status");
-        content.RemoveWithin("metadata", "uid", "resourceVersion", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds");
+        content.RemoveWithin(
+            "metadata",
+            "uid",
+            "resourceVersion",
+            "creationTimestamp",
+            "deletionTimestamp",
+            "deletionGracePeriodSeconds"
+        );
         (content["apiVersion"], content["kind"]) = (name.Type.ApiVersion, name.Type.Kind);
         (content["metadata"] ??= new JsonObject())["name"] = name.Name;
         return api.CreateAsync(name.Type, name.Namespace, DrJson.ToBytes(content), ApiWrite.Plain, cancellationToken);
@@ -66,7 +73,11 @@ internal sealed class VolumeObjects(ApiClient api, string folder)
         api.PatchAsync(name, new { Metadata = new { Annotations = annotations } }, cancellationToken);
 
     public Task RetainAsync(string volume, CancellationToken cancellationToken) =>
-        api.PatchAsync(NameOf(volume), new { Spec = new { PersistentVolumeReclaimPolicy = "Retain" } }, cancellationToken);
+        api.PatchAsync(
+            NameOf(volume),
+            new { Spec = new { PersistentVolumeReclaimPolicy = "Retain" } },
+            cancellationToken
+        );
 
     public async Task<List<ObjectName>> ListAttachmentsAsync(string volume, CancellationToken cancellationToken) =>
         [
@@ -82,7 +93,6 @@ internal sealed class VolumeObjects(ApiClient api, string folder)
             ).OfType<ObjectName>(),
         ];
 
-
     /// <summary>Waits for the volume controller.</summary>
     public Task<JsonObject?> AwaitAsync(
         ObjectName name,
@@ -96,5 +106,8 @@ internal sealed class VolumeObjects(ApiClient api, string folder)
         );
 
     private string FileOf(ObjectName name) =>
-        Path.Combine(folder, name.Namespace is null ? $"volume-{name.Name}.json" : $"{HelperPod.NameOf("claim-", $"{name}")}.json");
+        Path.Combine(
+            folder,
+            name.Namespace is null ? $"volume-{name.Name}.json" : $"{HelperPod.NameOf("claim-", $"{name}")}.json"
+        );
 }

@@ -72,7 +72,7 @@ internal static class VolumeScripts
                   true >"$stage/cleared"
                 fi
                 entries "$new" -exec mv -t "$path" -- {} +
-                cp -a "$new/." "$path/"
+                cp -a "$new/." "$path/" 2>/dev/null || { chown --reference="$new" "$path"; chmod --reference="$new" "$path"; touch -r "$new" "$path"; }
               elif [ -e "$new" ]; then
                 [ ! -e "$path" ] || rmdir "$path" 2>/dev/null || mv -T -- "$path" "$old"
                 mv -T -- "$new" "$path"
