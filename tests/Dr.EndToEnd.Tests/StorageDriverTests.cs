@@ -1,4 +1,5 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 
 namespace Dr.EndToEnd.Tests;
 
@@ -81,7 +82,11 @@ public sealed class StorageDriverTests : IAsyncDisposable
     private async Task RefillClassAsync()
     {
         var record = await _site.RecordOfAsync("office", "index");
-        (await RestoreAsync("storageclass/pinned --refill")).AssertError(1, "used by the pod");
+        Assert.Contains(
+            "used by the pod",
+            (await RestoreAsync("storageclass/pinned --refill")).AssertExitCode(3).Output,
+            StringComparison.Ordinal
+        );
         Directory.Delete(_site.File("storage/pinned"), recursive: true);
         await _site.KubectlAsync("-n", "office", "delete", "pods", "-l", "app=search");
 

@@ -1,3 +1,4 @@
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Sources.Volumes.Tests;

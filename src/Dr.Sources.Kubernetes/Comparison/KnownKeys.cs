@@ -2,14 +2,13 @@ using Dr.Sources.Kubernetes.Trees;
 
 namespace Dr.Sources.Kubernetes.Comparison;
 
-/// <summary>Labels and annotations that Kubernetes itself, kubectl, Rancher, network add-ons and a restore put on objects.</summary>
+/// <summary>Labels and annotations that Kubernetes itself, kubectl, Rancher and network add-ons put on objects.</summary>
 internal static class KnownKeys
 {
     private static readonly string[] s_ofObjects =
     [
         "autoscaling.alpha.kubernetes.io/*",
         "cni.projectcalico.org/*",
-        "dr-restore/*",
         "endpoints.kubernetes.io/*",
         "field.cattle.io/*",
         "k8s.v1.cni.cncf.io/network-status",
