@@ -98,7 +98,7 @@ internal sealed class MountedCopy(
 
             if (result.IsAbsent && await HasUserAsync(api, claim, cancellationToken))
             {
-                result = await ThroughUsersAsync(api, wanted, isExpected: true, cancellationToken);
+                return await ThroughUsersAsync(api, wanted, isExpected: true, cancellationToken);
             }
         }
 

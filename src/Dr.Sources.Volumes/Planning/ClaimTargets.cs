@@ -29,7 +29,7 @@ internal static class ClaimTargets
                 var volume = claim.Content is null ? null : new ClusterVolume(claim.Content);
                 var isUsed =
                     claim.Binding == ClaimBinding.Exists && cluster.Pods.Any(pod => pod.Claims.Contains(claim.Name));
-                var isRecreated = IsRecreated(claim, snapshot);
+                var isRecreated = IsRecreated(claim, snapshot, cluster);
                 if (claim is { Binding: ClaimBinding.Exists, Volume: not null } && volume is null)
                 {
                     throw new DrException(
@@ -39,7 +39,7 @@ internal static class ClaimTargets
                     );
                 }
 
-                if (isUsed && inventory.KeepsFiles && HasOwnName(claim, snapshot))
+                if (isUsed && inventory.KeepsFiles && (HasOwnName(claim, snapshot) || !isRecreated))
                 {
                     skipped.Add(KeptInUse(claim.Name, snapshot.Name, isRecreated, withFiles.Contains(claim.Name)));
                     continue;
@@ -88,7 +88,7 @@ internal static class ClaimTargets
         {
             ClaimBinding.Exists => new(snapshot, claim.Name, FillMode.ExistingClaim)
             {
-                IsRecreated = IsRecreated(claim, snapshot),
+                IsRecreated = IsRecreated(claim, snapshot, cluster),
             },
             ClaimBinding.Provision => new(snapshot, claim.Name, FillMode.NewClaim) { Request = claim.Request },
             ClaimBinding.Replace => new(snapshot, claim.Name, FillMode.LostStorage)
@@ -109,8 +109,12 @@ internal static class ClaimTargets
         claim.Volume == snapshot.Volume || claim.Volume == $"{snapshot.Volume}-{claim.Name.Split('/')[0]}";
 
     // A static volume gets the same name when it is deployed again. One that this run creates has no uid yet.
-    private static bool IsRecreated(PlannedClaim claim, VolumeSnapshot snapshot) =>
-        !HasOwnName(claim, snapshot) || (claim.Content.TextAt("metadata", "uid") is { } uid && uid != snapshot.Uid);
+    // The volume with which a restore has refilled a claim is its own.
+    private static bool IsRecreated(PlannedClaim claim, VolumeSnapshot snapshot, ClusterStorage cluster) =>
+        cluster.Claims.GetValueOrDefault(claim.Name).Annotation(HeldClaims.RefilledBy) is null
+        && (
+            !HasOwnName(claim, snapshot) || (claim.Content.TextAt("metadata", "uid") is { } uid && uid != snapshot.Uid)
+        );
 
     private static VolumeTarget TargetOf(
         PlannedClaim claim,

@@ -24,7 +24,7 @@ internal sealed class VolumePlacement(
     /// <summary>The CSI drivers that have registered on each node.</summary>
     public IReadOnlySet<(string Node, string? Driver)> Drivers { get; init; } = new HashSet<(string, string?)>();
 
-    /// <returns>By claim. Empty if there is no node.</returns>
+    /// <returns>By claim. Empty if Dr can log in to no node.</returns>
     public IReadOnlyDictionary<string, string> Choose()
     {
         foreach (var fill in plan.Fills.Where(fill => !_chosen.ContainsKey(fill.Claim)))

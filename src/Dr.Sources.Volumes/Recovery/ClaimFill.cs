@@ -96,7 +96,7 @@ internal sealed class ClaimFill
         {
             var held = await _hold.ReadAsync(cancellationToken);
             await _temporary.ReturnAsync(filled.Volume, held, cancellationToken);
-            await _hold.BindAsync(held, filled.Volume, cancellationToken);
+            await _hold.BindAsync(held, filled, cancellationToken);
         }
 
         await _temporary.EndAsync(

@@ -128,10 +128,10 @@ internal sealed class ClaimHold(ApiClient api, StepContext context, VolumeFill f
 
     /// <summary>The volume must name the claim already. Pods can then start.</summary>
     /// <param name="claim">From <see cref="ReadAsync"/>.</param>
-    public Task BindAsync(JsonObject claim, string volume, CancellationToken cancellationToken)
+    public Task BindAsync(JsonObject claim, FilledVolume filled, CancellationToken cancellationToken)
     {
         var annotations = new JsonObject { [HeldClaims.HeldBy] = null, [HeldClaims.OwnVolume] = null };
-        if (fill.IsNew)
+        if (fill.IsNew && !filled.IsKept)
         {
             annotations[HeldClaims.RefilledBy] = _run;
         }
@@ -141,7 +141,7 @@ internal sealed class ClaimHold(ApiClient api, StepContext context, VolumeFill f
             new
             {
                 Metadata = new { Uid = claim.TextAt("metadata", "uid"), Annotations = annotations },
-                Spec = new { VolumeName = volume },
+                Spec = new { VolumeName = filled.Volume },
             },
             cancellationToken
         );
