@@ -34,8 +34,8 @@ public sealed class MountedVolumeTests : IAsyncDisposable
         await _site.KubectlAsync("delete", "namespace", "media");
 
         Assert.Equal(
-            ["media/photos reached", "media/archive kept"],
-            await RowsAsync(0, "restore namespace/media --from latest")
+            ["media/archive kept", "media/photos reached"],
+            (await RowsAsync(0, "restore namespace/media --from latest")).Order()
         );
         Assert.Equal((photos, newer), await DigestsAsync("media"));
 

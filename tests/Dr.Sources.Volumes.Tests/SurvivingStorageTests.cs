@@ -5,6 +5,7 @@ using Dr.Opening;
 using Dr.Recovery;
 using Dr.Sources.Kubernetes.Planning;
 using Dr.Sources.Volumes.Planning;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Sources.Volumes.Tests;
@@ -75,6 +76,39 @@ public sealed class SurvivingStorageTests : IAsyncDisposable
 
         Task<RestoreReport> RestoreAsync(string claim, params string[] more) =>
             RunAsync(lab, server, point, claim, ["objects", .. more]);
+    }
+
+    [Fact, Slow]
+    public async Task A_claim_that_a_killed_refill_has_left_held_keeps_its_snapshot_and_is_not_called_restored_without_files()
+    {
+        using var lab = await VolumeFixture.StartAsync(_servers);
+        var (server, space) = (await _servers.GetAsync(), lab.Space);
+        lab.Programs.Reconfigure("    volumes:", $"    objects: {{kubeconfig: {server.Kubeconfig}}}\n    volumes:");
+        await lab.AddAsync("data");
+        await lab.AddAsync("other");
+        await lab.BackUpAsync();
+        await lab.DeleteAsync("pvc/data");
+        await server.ApplyAsync(
+            $$"""
+            {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data, namespace: {{space}}, annotations: {dr-restore/held-by: run} },
+              spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi} } } }
+            """,
+            VolumeFixture.Cancellation
+        );
+
+        var backup = (await lab.RunAsync(3, "dr-service backup production --json")).Json;
+
+        Assert.Contains($"volumes.not-captured {space}/data", VolumeFixture.Codes(backup));
+        Assert.Contains(
+            "random",
+            (await lab.RunAsync(0, $"dr-restore ls latest volumes:{space}/data")).Out,
+            StringComparison.Ordinal
+        );
+        var report = await RunAsync(lab, server, $"{backup["id"]}", "data", ["objects"]);
+        Assert.Equal(
+            ItemState.NotRestored,
+            report.Rows.Single(row => row.Name == $"PersistentVolumeClaim/{space}/data").State
+        );
     }
 
     public ValueTask DisposeAsync() => _servers.DisposeAsync();

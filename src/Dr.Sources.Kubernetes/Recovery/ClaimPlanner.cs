@@ -25,7 +25,6 @@ internal sealed class ClaimPlanner(
         var planned = new PlannedClaim(PathOf(claim.Captured), PathOf(claim.Name), ClaimBinding.Provision, null)
         {
             Request = PlannedClaim.RequestOf(claim.Content!, inventory.StorageClasses),
-            WasUnbound = original is null,
         };
         var live = await client.FindAsync(claim.Name, cancellationToken);
         if (live is not null)
@@ -33,13 +32,22 @@ internal sealed class ClaimPlanner(
             TargetSurvey.RefuseTerminating(claim.Name, live);
         }
 
-        // A claim that an earlier run has left held is planned like a missing one.
+        // A claim that an earlier run has left held is planned like a missing one. It needs files, even if the point saw it unbound.
+        planned = planned with
+        {
+            WasUnbound = original is null && !HeldClaims.IsHeld(live),
+        };
         if (live is not null && !HeldClaims.IsHeld(live))
         {
             if (inventory is { Kind.ExaminesTarget: true, Volumes: VolumeMode.Fill })
             {
                 var request = PlannedClaim.RequestOf(live, inventory.StorageClasses);
-                return planned with { Binding = ClaimBinding.Replace, Request = request };
+                return planned with
+                {
+                    Binding = ClaimBinding.Replace,
+                    Request = request,
+                    WasUnbound = original is null && live.TextAt("spec", "volumeName") is null,
+                };
             }
 
             var bound = live.TextAt("spec", "volumeName");

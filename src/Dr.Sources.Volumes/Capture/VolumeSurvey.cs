@@ -4,6 +4,7 @@ using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Manifests;
+using Dr.Modules.Restores;
 using Dr.Modules.Sources;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Cluster;
@@ -38,8 +39,9 @@ internal sealed class VolumeSurvey
             if (
                 !options.Exclude.Concat(options.Acknowledged).Any(selector => selector.Matches(gone))
                 && !_accepted.Contains($"{options.Name}:{snapshot.Name}")
-                && cluster.Volumes.All(volume =>
-                    IsBorrowed(volume) || (volume.Uid != snapshot.Uid && volume.Name != snapshot.Name)
+                && (
+                    HeldClaims.IsHeld(cluster.Claims[snapshot.Name])
+                    || cluster.Volumes.All(volume => volume.Uid != snapshot.Uid && volume.Name != snapshot.Name)
                 )
             )
             {

@@ -82,7 +82,7 @@ internal static class VolumesSteps
             Fill,
             "restore and verify files through helper pods",
             isRebuild ? [Block] : [],
-            "delete the pods and claims dr-fill-* that are left, and the claims that are Lost"
+            "delete the pods and claims dr-fill-* that are left; keep a Lost claim, or its workload gets an empty one"
         );
         return isRebuild
             ?

@@ -206,11 +206,7 @@ internal sealed class ClaimHold(ApiClient api, StepContext context, VolumeFill f
         VolumesPlanner.RefuseUsed(fill.Claim, (await ReadUsersAsync(cancellationToken)).Where(pod => !pod.IsWaiting));
         if (volume is not null)
         {
-            if (await _objects.ReadSavedAsync(VolumeObjects.NameOf(name!), cancellationToken) is null)
-            {
-                await _objects.SaveAsync(VolumeObjects.NameOf(name!), volume, cancellationToken);
-            }
-
+            await _objects.SaveOnceAsync(new(volume), cancellationToken);
             await _objects.RetainAsync(name!, cancellationToken);
         }
 

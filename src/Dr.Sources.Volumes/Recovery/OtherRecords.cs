@@ -29,7 +29,7 @@ internal sealed class OtherRecords(ApiClient api, VolumeObjects objects, string 
 
         foreach (var earlier in sharing)
         {
-            await objects.SaveAsync(VolumeObjects.NameOf(earlier.Volume), earlier.Content, cancellationToken);
+            await objects.SaveOnceAsync(earlier, cancellationToken);
             await objects.DeleteAsync(VolumeObjects.NameOf(earlier.Volume), cancellationToken);
         }
 

@@ -26,6 +26,12 @@ internal sealed class VolumeObjects(ApiClient api, string folder)
             cancellationToken
         );
 
+    /// <summary>Keeps the state that the volume had before this run changed it.</summary>
+    public Task SaveOnceAsync(ClusterVolume volume, CancellationToken cancellationToken) =>
+        File.Exists(FileOf(NameOf(volume.Volume)))
+            ? Task.CompletedTask
+            : SaveAsync(NameOf(volume.Volume), volume.Content, cancellationToken);
+
     /// <returns>Null if it was not saved.</returns>
     public async Task<JsonObject?> ReadSavedAsync(ObjectName name, CancellationToken cancellationToken) =>
         File.Exists(FileOf(name))
