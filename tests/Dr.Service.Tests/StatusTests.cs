@@ -5,6 +5,7 @@ using Dr.Service.Tests.Pages;
 using Dr.Signing;
 using Dr.Testing.CommandLine;
 using Dr.Testing.Points;
+using Dr.Testing.Servers;
 
 namespace Dr.Service.Tests;
 
@@ -63,7 +64,17 @@ public sealed class StatusTests : IAsyncLifetime
         await File.AppendAllTextAsync(report, " ", Cancellation);
 
         await _page.StartAsync();
-        await _page.Dispatcher.TurnAsync(Cancellation);
+        // why: the dispatcher's own first turn may overlap with this one
+        await Waiting.UntilAsync(
+            "both alerts are open",
+            Waiting.WaitTimeout,
+            async stop =>
+            {
+                await _page.Dispatcher.TurnAsync(stop);
+                return _page.Dispatcher.Memory.Open.Count >= 2;
+            },
+            Cancellation
+        );
 
         Assert.Equal("attention drill.unreadable kit.outdated", await VerdictAsync());
         Assert.Equal(await VerdictAsync(), await ApiVerdictAsync());
