@@ -3,6 +3,7 @@
 #   3.4.23: etcd etcdctl            (Debian 12; no revision bump, has the v2 store)
 #   3.5.16: etcd etcdctl etcdutl    (Debian 13)
 # Usage: eng/etcd.sh [VERSION...]   default: both. Cached versions are skipped.
+#        eng/etcd.sh --arm64        3.5.16 for that CPU, into $DR_CACHE/etcd/3.5.16-arm64/
 
 # shellcheck source=eng/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -39,6 +40,19 @@ install_etcd() {
   say "etcd $version: $target"
 }
 
+install_arm64() {
+  local target="$DR_CACHE/etcd/3.5.16-arm64"
+  [ -d "$target" ] && return
+  rm -rf "$target.new"
+  APT_ARCHITECTURE=arm64 fetch_packages "etcd for arm64" "$target.new" trixie etcd-server etcd-client
+  mv "$target.new/root/usr/bin" "$target"
+  rm -rf "$target.new"
+}
+
+if [ "${1:-}" = --arm64 ]; then
+  locked etcd install_arm64
+  exit
+fi
 [ $# -gt 0 ] || set -- 3.4.23 3.5.16
 for version in "$@"; do
   locked etcd install_etcd "$version"

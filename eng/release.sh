@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds the packages of a release in artifacts/release/. Takes a few minutes; skipped if the sources and the commit are unchanged.
-#   dr/, dr-linux-x64.tar.gz   both programs for machines without .NET, restic, and all pages and files that their hints refer to
+#   dr/, dr-linux-x64.tar.gz   both programs for machines without .NET, restic, etcd, and all pages and files that their hints refer to
 #   dr-linux-x64.deb           the same as a Debian package; left out if this machine has no dpkg-deb
 #   dr-*.nupkg                 both programs as .NET tools
 #   SHA256SUMS                 the checksums of these files
@@ -17,7 +17,7 @@ HINT="read the errors above; the .NET 10 SDK is needed: dotnet --version"
 
 is_fresh() {
   [ -f "$SUMS" ] && [ "$(cat "$FOLDER/.revision")" = "$(revision)" ] &&
-    [ -z "$(find src CHANGELOG.md docs runbooks deploy eng/{release,deb,man-page,restic}.sh Directory.*.props Directory.*.targets \
+    [ -z "$(find src CHANGELOG.md docs runbooks deploy eng/{release,deb,man-page,restic,etcd}.sh Directory.*.props Directory.*.targets \
       -type f -newer "$SUMS" -print -quit)" ]
 }
 
@@ -44,6 +44,21 @@ add_restic() {
   else
     say "warning: restic for arm64 nodes is left out, because this machine is not a Debian system"
   fi
+}
+
+# Proofs use these if the cluster's own cannot be had.
+add_etcd() {
+  local version=3.5.16
+  if [ "$RUNTIME" = linux-arm64 ]; then
+    eng/etcd.sh --arm64
+    version+=-arm64
+  elif grep -qsx ID=debian /etc/os-release; then
+    eng/etcd.sh "$version"
+  else
+    say "warning: etcd is left out, because this machine is not a Debian system"
+    return
+  fi
+  install -D -t "$FOLDER/new/dr/etcd" "$DR_CACHE/etcd/$version"/{etcd,etcdutl}
 }
 
 pack_tools() {
@@ -79,6 +94,7 @@ release() {
   revision >"$FOLDER/.revision"
   step "publishing both programs" "$HINT" publish_both
   add_restic
+  add_etcd
   pack_archive
   if [ "$RUNTIME" = linux-x64 ]; then
     step "packing the .NET tools" "$HINT" pack_tools
