@@ -65,11 +65,20 @@ public sealed class EtcdModule : ISourceModule
 
     public IChangeLog Changes { get; } = new EtcdChangeLog();
 
-    public IConfiguredSource? Configure(YamlSection cluster) => cluster.Section(Name, EtcdOptions.Bind);
+    public IConfiguredSource? Configure(YamlSection cluster) =>
+        cluster.Section<IConfiguredSource>(
+            Name,
+            section =>
+                section.Has(KineOptions.Key)
+                    ? KineOptions.Bind(section, cluster.Has("continuous"))
+                    : EtcdOptions.Bind(section)
+        );
 
-    // The members' runtime, such as kubeadm, may have described them already.
+    // The members' runtime, such as kubeadm, may have described them already. RKE2 and k3s create their own.
     public Inventory ReadInventory(YamlSection root, Inventory inventory) =>
-        inventory.Etcd is null && (root.Has(Name) || inventory.Hosts.Any(host => host.Roles.Contains(RoleNames.Etcd)))
+        inventory.Etcd is null
+        && !inventory.HasSection(RestoreParts.Distribution)
+        && (root.Has(Name) || inventory.Hosts.Any(host => host.Roles.Contains(RoleNames.Etcd)))
             ? ReadMembers(root, inventory)
             : inventory;
 
@@ -102,9 +111,16 @@ public sealed class EtcdModule : ISourceModule
     )
     {
         var part = search.Proves(Name) ? Name : null;
-        var etcd = await search.OfClusterAsync(Tool.Etcd, part, cancellationToken);
-        var restorer = await search.OfClusterAsync(Tool.Etcdutl, part, cancellationToken);
-        var older = await search.OfClusterAsync(Tool.Etcdctl, part, cancellationToken);
+        var folder = await SandboxPrograms.FindFolderAsync(
+            search.Context.Programs,
+            SandboxPrograms.Packaged,
+            search.Context.Clock,
+            cancellationToken
+        );
+        var etcd = await search.InFolderAsync(folder, Tool.Etcd, part, cancellationToken);
+        etcd = etcd with { Reads = EtcdToolFacts.NewestProvable(etcd.Version) };
+        var restorer = await search.InFolderAsync(folder, Tool.Etcdutl, part, cancellationToken);
+        var older = await search.InFolderAsync(folder, Tool.Etcdctl, part, cancellationToken);
         var hint =
             $"the cluster's image has none, and a rebuild needs it too: put etcdutl {etcd.Version} from etcd's release on the PATH, then {ProgramSearch.Fetch}";
         return restorer.Path is null && older.Path is not null && EtcdctlRestores(etcd.Version)
@@ -121,20 +137,17 @@ public sealed class EtcdModule : ISourceModule
         CancellationToken cancellationToken
     )
     {
-        if (
-            await SandboxMembers.CanRunAsync(
-                context.Sandbox,
-                context.Options.FolderOf(Tool.EtcdFolder),
-                cancellationToken
-            )
-        )
+        var folder = await SandboxPrograms.FindFolderAsync(
+            context.Options,
+            SandboxPrograms.Packaged,
+            context.Sandbox.Clock,
+            cancellationToken
+        );
+        if (await SandboxMembers.CanRunAsync(context.Sandbox, folder, cancellationToken))
         {
-            return SandboxMembers.Add(
-                inventory,
-                context.Sandbox,
-                context.Options.FolderOf(Tool.EtcdFolder),
-                context.Random
-            );
+            // Checked here, because the restore would give the hint for an inventory.
+            await EtcdTools.ProbeAsync(context.Sandbox.Host, folder, cancellationToken, SandboxMembers.Hint);
+            return SandboxMembers.Add(inventory, context.Sandbox, folder, context.Random);
         }
 
         context.Skipped.Add(Name, "etcd and its tools are not installed on this machine", SandboxMembers.Hint);
@@ -146,7 +159,7 @@ public sealed class EtcdModule : ISourceModule
     public SourceVerdict? Evaluate(Manifest manifest, RestorePlan plan, RestoreReport report) =>
         report.Etcd is { } etcd
             ? new SourceVerdict(
-                $"{etcd.Keys ?? 0} keys on {etcd.Healthy} of {etcd.Members} members, {(etcd.Hash is null ? "NOT" : "all")} with the hash of the file",
+                $"{etcd.Keys ?? 0} keys on {etcd.Healthy} of {etcd.Members} members, {(etcd.Hash is null ? "NOT" : "all")} with the hash of the file, on etcd {VersionsOf(plan)}",
                 etcd is { Hash: not null, Keys: not null }
                     && etcd.Healthy == etcd.Members
                     && plan.Etcd is not { Source.HasV2Keys: true, ServesV2: false }
@@ -154,9 +167,7 @@ public sealed class EtcdModule : ISourceModule
             {
                 // An etcd that only flannel uses may keep everything in the v2 store.
                 IsEmpty = etcd.Keys == 0 && plan.Etcd is not { Source.HasV2Keys: true },
-                Server = plan.Etcd is { } restored
-                    ? string.Join(", ", restored.Tools.Values.Select(tool => tool.Version).Distinct())
-                    : null,
+                Server = VersionsOf(plan),
             }
             : null;
 
@@ -191,6 +202,9 @@ public sealed class EtcdModule : ISourceModule
             .. isReplacement ? [] : new[] { ("keys", etcd.Keys is { } keys ? $"{keys}" : "not counted") },
             ("revision", $"{etcd.RevisionBefore} → {(etcd.RevisionAfter is { } after ? $"{after}" : "unknown")}"),
         ];
+
+    private static string? VersionsOf(RestorePlan plan) =>
+        plan.Etcd is { } etcd ? string.Join(", ", etcd.Tools.Values.Select(tool => tool.Version).Distinct()) : null;
 
     // A member on this machine reads the opened file in place.
     private static double? SendSeconds(RestorePlan plan) =>

@@ -1,11 +1,11 @@
 using Dr.Findings;
 using Dr.Infrastructure.Yaml;
-using Dr.LiveCluster.Verification;
 using Dr.Manifests;
 using Dr.Modules.Browsing;
 using Dr.Modules.Restores;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;
+using Dr.Randomness;
 using Dr.Recovery;
 using Dr.Sources.Kubeadm.Capture;
 using Dr.Sources.Kubeadm.Model;
@@ -70,6 +70,17 @@ public sealed class KubeadmModule : ISourceModule
     public ClusterLogin? FindLogin(Inventory inventory, TimeProvider clock) =>
         inventory.Kubeadm is null ? null : stop => AdministratorLogin.ConnectAsync(inventory, clock, stop);
 
+    public Task<IReadOnlyList<Finding>> CheckCompleteAsync(
+        RestoreSource.FromPoint source,
+        string scratch,
+        CancellationToken cancellationToken
+    ) =>
+        new KubeadmProof(TimeProvider.System, new SystemRandomSource()).CheckAsync(
+            source.Point,
+            source.Reader,
+            cancellationToken
+        );
+
     public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) => new BundleBrowser(source, Name);
 
     public SourceVerdict? Evaluate(Manifest manifest, RestorePlan plan, RestoreReport report) =>
@@ -78,26 +89,5 @@ public sealed class KubeadmModule : ISourceModule
             : null;
 
     public IEnumerable<ReportLines> Describe(RestoreReport report) =>
-        report.Kubeadm is { } kubeadm ? [new(Name, Lines(kubeadm))] : [];
-
-    private static IEnumerable<(string, string)> Lines(ClusterObservation kubeadm) =>
-        [
-            ("control plane", $"{kubeadm.ControlPlanePods} pods ready"),
-            ("nodes", $"{kubeadm.Nodes} ready, with a fresh heartbeat"),
-            .. kubeadm.Kubelets is { } kubelets ? new[] { ("kubelets", $"{kubelets} reached by the API server") } : [],
-            ("workloads", $"{kubeadm.Workloads} ready"),
-            ("Secrets", kubeadm.Secrets is { } secrets ? $"{secrets} read" : "NOT readable"),
-            (
-                "probe",
-                kubeadm.Probe switch
-                {
-                    ProbeResult.Passed => "a new pod resolved a Service and reached it",
-                    ProbeResult.Failed => "FAILED: see the findings",
-                    _ => "NOT checked: see the findings",
-                }
-            ),
-            .. kubeadm.VolumesNotRestored.Count == 0
-                ? []
-                : new[] { ("volumes NOT restored", $"{kubeadm.VolumesNotRestored.Count}") },
-        ];
+        report.Kubeadm is { } kubeadm ? [new(Name, kubeadm.ToLines())] : [];
 }

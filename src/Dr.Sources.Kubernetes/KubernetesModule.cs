@@ -121,6 +121,8 @@ public sealed class KubernetesModule : ISourceModule
         {
             Purpose = "proofs of objects, and `restore` of Secrets or at a moment",
             IsRequired = isAlone,
+            Hint =
+                $"{ProgramSearch.Fetch}; k3s has none to copy, so download the cluster's version from https://kubernetes.io/releases/download/ onto the PATH",
         };
         return isAlone
             ? [await search.OfClusterAsync(Tool.Etcd, isProven ? RestoreParts.Etcd : null, cancellationToken), server]

@@ -13,6 +13,7 @@ public sealed partial class HostScriptTests
     private const string OfNodeRestic = "stock";
 
     private const string OfMySqlLogin = "sql";
+    private const string OfSqliteScript = "copy";
 
     private const string OfFileScan = "changes databases list";
 
@@ -55,8 +56,8 @@ public sealed partial class HostScriptTests
         "ctr in VolumeCopy",
         "docker in VolumeCopy",
         // either one takes SQLite's locks; if both are missing, a finding says so
-        "perl in SqliteCopy",
-        "python3 in SqliteCopy",
+        "perl in SqliteScript",
+        "python3 in SqliteScript",
         // any one names the pause image; otherwise the error asks for volumes.helperImage
         "crictl in PauseImage",
         "ctr in PauseImage",
@@ -141,6 +142,7 @@ public sealed partial class HostScriptTests
             .. OfKubeadmShell.Split(' '),
             OfNodeRestic,
             OfMySqlLogin,
+            OfSqliteScript,
             .. OfFileScan.Split(' '),
             .. Function().Matches(source).Select(match => match.Groups[1].Value),
         ];

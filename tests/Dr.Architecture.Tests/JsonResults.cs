@@ -4,6 +4,7 @@ using Dr.Application.Proving;
 using Dr.Application.Status;
 using Dr.Capture;
 using Dr.Catalogs;
+using Dr.Distributions.Capture;
 using Dr.History.Browsing;
 using Dr.History.Changes;
 using Dr.Infrastructure.KeyMaterial;
@@ -59,6 +60,8 @@ internal static class JsonResults
         ("status", Nested<StatusCommand>("StatusReport")),
         ("tools", Nested<ToolsCommand>("ToolsReport")),
         ("verify", typeof(VerificationView)),
+        ("run, paused", typeof(PausedRun)),
+        ("sources.distribution", typeof(DistributionFacts)),
         ("sources.keys", typeof(KeyFacts)),
         ("sources.kubeadm", typeof(KubeadmFacts)),
         ("sources.mysql", typeof(MySqlFacts)),

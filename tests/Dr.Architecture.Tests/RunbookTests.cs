@@ -30,9 +30,6 @@ public sealed partial class RunbookTests
         "alerts",
     ];
 
-    // why: no test can run RKE2 or k3s, and the page says so
-    private const string NotExecuted = "rke2-or-k3s-lost";
-
     private static string Folder => Path.Combine(Solution.Root, "runbooks");
 
     private static IEnumerable<string> Pages =>
@@ -102,12 +99,6 @@ public sealed partial class RunbookTests
     public void Every_page_can_be_run_as_written_and_a_test_runs_it(string page)
     {
         var read = RunbookPage.Read(Path.Combine(Folder, $"{page}.md"));
-
-        if (page == NotExecuted)
-        {
-            Assert.Empty(read.Steps);
-            return;
-        }
 
         Assert.NotEmpty(read.Steps);
         Assert.All(read.Steps, step => Assert.DoesNotMatch("…|<[a-z-]+>", step.Script));

@@ -29,7 +29,7 @@ internal static class Solution
         [Modules],
         [Assembly.Load("Dr.LiveCluster")],
         Sources,
-        [Assembly.Load("Dr.EtcdObjects")],
+        [Assembly.Load("Dr.EtcdObjects"), Assembly.Load("Dr.Distributions")],
         [Application],
         [Assembly.Load("Dr.History"), Assembly.Load("Dr.Setup")],
         [Service, Restore],

@@ -89,6 +89,37 @@ public sealed class EtcdHistoryTests
         }
     }
 
+    [Theory, Slow]
+    [InlineData("namespace/shop")]
+    [InlineData("--since=1h")]
+    public async Task History_lists_values_that_it_cannot_decode(string argument)
+    {
+        await using var etcd = await EtcdCluster.StartAsync(new() { Members = 1 }, Cancellation);
+        await using var follower = new FollowFixture($"etcd: {{endpoints: [{etcd.Endpoints[0]}]}}");
+        await etcd.Gateway.PutAsync("/key", "value", Cancellation);
+        await follower.BackUpAsync();
+        foreach (var key in (string[])["/registry/example.org/widgets/shop/w", "/registry/novelties/shop/n"])
+        {
+            // The tag with which an API server starts CBOR, and an empty map.
+            var put =
+                $"printf '\\331\\331\\367\\240' | {EtcdVersion.V35.Folder}/etcdctl --endpoints {etcd.Endpoints[0]} put {key}";
+            (await StockTools.RunAsync("sh", ["-c", put], cancellationToken: Cancellation)).Succeeded();
+        }
+
+        follower.Follow();
+        await follower.CaughtUpAsync();
+
+        var history = await follower.Lab.RunAsync(RestoreProgram.RunAsync, "history", argument, "--json");
+
+        Assert.Equal(
+            ["widgets/shop/w true", "/registry/novelties/shop/n true"],
+            history.Json["entries"]!
+                .AsArray()
+                .SelectMany(entry => entry!["changes"]!.AsArray())
+                .Select(change => $"{change!["name"]} {change["isUndecoded"]}")
+        );
+    }
+
     private static async Task RestoreAsync(EtcdCluster etcd, string snapshot)
     {
         var member = etcd.Members[0];

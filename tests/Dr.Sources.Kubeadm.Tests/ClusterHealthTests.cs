@@ -31,7 +31,7 @@ public sealed class ClusterHealthTests
             [new Workload(Web, Desired: 1, Ready: 1)]
         );
 
-        Assert.Equal(codes, health.Findings.Select(finding => finding.Code));
+        Assert.Equal(codes, health.Findings("read its log").Select(finding => finding.Code));
     }
 
     [Fact]
@@ -48,7 +48,11 @@ public sealed class ClusterHealthTests
             Blocked = new Dictionary<string, string> { [Web] = "exceeded quota: pods" },
         };
 
-        Assert.EndsWith("exceeded quota: pods", Assert.Single(health.Findings).Message, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "exceeded quota: pods",
+            Assert.Single(health.Findings("read its log")).Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -67,7 +71,7 @@ public sealed class ClusterHealthTests
 
         Assert.Equal(
             ["etcd-a", "kube-controller-manager-a", "kube-scheduler-a"],
-            health.Findings.Select(finding => finding.Subject)
+            health.Findings("read its log").Select(finding => finding.Subject)
         );
         Assert.False(health.IsStuck);
 

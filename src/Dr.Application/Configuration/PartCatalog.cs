@@ -24,10 +24,19 @@ public sealed class PartCatalog(IReadOnlyList<ISourceModule> modules)
 
     public IReadOnlyList<string> InOrder(IEnumerable<string> names) => [.. names.OrderBy(name => this[name].Order)];
 
-    /// <summary>The parts that have a section in the inventory.</summary>
-    // why not the exact case: the JSON name of a section may have more capitals than its key
-    public IReadOnlyList<string> PlacedIn(Inventory inventory) =>
-        [.. Names.Where(name => inventory.SectionNames.Contains(this[name].Section, StringComparer.OrdinalIgnoreCase))];
+    /// <summary>The parts that have a section in the inventory, and those that they restore.</summary>
+    public IReadOnlyList<string> PlacedIn(Inventory inventory)
+    {
+        // why not the exact case: the JSON name of a section may have more capitals than its key
+        var own = Names
+            .Where(name => inventory.SectionNames.Contains(this[name].Section, StringComparer.OrdinalIgnoreCase))
+            .ToList();
+        return InOrder(own.Union(RestoredBy(own)));
+    }
+
+    /// <inheritdoc cref="PartDefinition.Restores"/>
+    public IEnumerable<string> RestoredBy(IEnumerable<string> names) =>
+        names.Select(name => this[name].Restores).OfType<string>();
 
     /// <summary>What a point holds, or should hold.</summary>
     public IReadOnlyList<string> HeldBy(Manifest manifest) =>

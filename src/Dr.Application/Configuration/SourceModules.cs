@@ -1,4 +1,5 @@
 using Dr.Catalogs;
+using Dr.Distributions;
 using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Sources;
 using Dr.Sources.Etcd;
@@ -22,6 +23,7 @@ public static class SourceModules
         new MySqlModule(),
         new MachinesModule(),
         new KubeadmModule(),
+        new DistributionModule(),
         new KeysModule(),
         new VolumesModule(),
     ];

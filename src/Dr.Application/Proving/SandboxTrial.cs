@@ -11,7 +11,6 @@ using Dr.Proofs;
 using Dr.Recovery;
 using Dr.Runs;
 using Dr.Sources.Etcd.Planning;
-using Dr.Sources.Kubeadm.Capture;
 using Dr.Stores;
 
 namespace Dr.Application.Proving;
@@ -168,11 +167,11 @@ public sealed class SandboxTrial(
     {
         var keyspace = new RecordedKeyspace(source.Reader, sandbox.Folder, progress);
         var recorded = inventory.Etcd is null ? [] : await keyspace.CompareAsync(source.Point, cancellationToken);
-        var kubeadm = await new KubeadmProof(_clock, environment.Random).CheckAsync(
-            source.Point,
-            source.Reader,
-            cancellationToken
-        );
+        foreach (var module in SourceModules.Of(environment))
+        {
+            recorded = [.. recorded, .. await module.CheckCompleteAsync(source, sandbox.Folder, cancellationToken)];
+        }
+
         var (plan, report) = await restoring.RunAsync(inventory, source, cancellationToken);
         var asked = await objects.AskAsync(source, inventory, keyspace.History, cancellationToken);
         return TrialVerdict.Evaluate(
@@ -180,7 +179,7 @@ public sealed class SandboxTrial(
             plan,
             report,
             asked?.Covered,
-            [.. recorded, .. kubeadm, .. asked?.Findings ?? []],
+            [.. recorded, .. asked?.Findings ?? []],
             SourceModules.Of(environment),
             asked?.State ?? SourceProofState.NotTried
         );

@@ -1,3 +1,4 @@
+using Dr.Distributions.Planning;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
@@ -20,6 +21,7 @@ internal sealed class ClaimAction(HostSet hosts, TimeProvider clock) : IStepActi
     private static readonly string[] s_lasting =
     [
         KeysSteps.Place,
+        DistributionSteps.Prepare,
         EtcdSteps.Restore,
         MemberSteps.Start,
         ServicesSteps.Start,

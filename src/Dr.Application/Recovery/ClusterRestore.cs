@@ -274,5 +274,5 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
     private bool UseHosts(IReadOnlyList<string> names) => names.Any(name => Catalog[name].UsesHosts);
 
     private IEnumerable<IRestorePart> Parts(IReadOnlyList<string> names) =>
-        AllParts.Where(part => names.Contains(part.Name));
+        AllParts.Where(part => names.Except(Catalog.RestoredBy(names)).Contains(part.Name));
 }

@@ -35,7 +35,8 @@ public sealed class RequiredPrograms(
         let live = versions.GetValueOrDefault(program.ProvesPart!)
         where
             program.Path is null
-            || RequiredProgram.MinorOf(program.Version) is { } own && own < RequiredProgram.MinorOf(live)
+            || (program.Reads ?? RequiredProgram.MinorOf(program.Version)) is { } own
+                && own < RequiredProgram.MinorOf(live)
         select program.Path is null
             ? new Finding(
                 program.IsRequired ? Severity.Warning : Severity.Notice,

@@ -27,6 +27,10 @@ public sealed record RestoreStep(
     /// <summary>Null if nothing says how long it will take.</summary>
     public double? EstimatedSeconds { get; init; }
 
+    /// <summary>It stops the run until the user has run commands by hand.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsManual { get; init; }
+
     /// <summary>Known only while the plan is made; see <see cref="PlanBarrier.Apply"/>.</summary>
     [JsonIgnore]
     public IReadOnlyList<PlanBarrier> Needs { get; init; } = [];

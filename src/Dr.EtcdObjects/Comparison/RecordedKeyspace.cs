@@ -1,7 +1,9 @@
+using System.Security.Cryptography;
 using System.Text.Json;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.FileSystem;
+using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Json;
 using Dr.Manifests;
@@ -10,6 +12,7 @@ using Dr.Opening;
 using Dr.Pipelines;
 using Dr.Runs;
 using Dr.Sources.Etcd;
+using Dr.Sources.Etcd.Capture;
 using Dr.Sources.Etcd.Snapshots;
 using Dr.Sources.Kubernetes.Model;
 
@@ -32,10 +35,13 @@ public sealed class RecordedKeyspace(PointReader reader, string scratch, IProgre
     public Task<IReadOnlyList<Finding>> CompareAsync(RecoveryPoint point, CancellationToken cancellationToken) =>
         progress.StepAsync(
             Step,
-            "compare the snapshot with the members' hash",
+            $"compare the snapshot with {OriginOf(point)}",
             () => ReadAsync(point, cancellationToken),
-            found => found.Count == 0 ? "matches the hash of the majority" : found[0].Message
+            found => found.Count == 0 ? $"matches {OriginOf(point)}" : found[0].Message
         );
+
+    private static string OriginOf(RecoveryPoint point) =>
+        EtcdSourceFacts.Of(point.Manifest).IsFromSqlite ? "the SQLite database" : "the hash of the majority";
 
     private async Task<IReadOnlyList<Finding>> ReadAsync(RecoveryPoint point, CancellationToken cancellationToken)
     {
@@ -51,7 +57,45 @@ public sealed class RecordedKeyspace(PointReader reader, string scratch, IProgre
         );
         await file.Content.FlushAsync(cancellationToken);
         var manifest = point.Manifest;
-        return await Task.Run(() => Evaluate(file.Path, manifest, cancellationToken), cancellationToken);
+        var findings = await Task.Run(() => Evaluate(file.Path, manifest, cancellationToken), cancellationToken);
+        return
+            EtcdSourceFacts.Of(manifest).IsFromSqlite
+            && !await EqualsSqliteAsync(point, file.Content, cancellationToken)
+            ? [Damage("the SQLite database has other rows than the snapshot that was made from it"), .. findings]
+            : findings;
+    }
+
+    // A rebuild uses the database, and the sandbox restores the snapshot. The digest at the end of a snapshot covers all of it.
+    private async Task<bool> EqualsSqliteAsync(
+        RecoveryPoint point,
+        Stream snapshot,
+        CancellationToken cancellationToken
+    )
+    {
+        var path = Path.Combine(scratch, "state.db");
+        using var converted = AnonymousFile.Create(scratch, "converted.db");
+        try
+        {
+            await using (var database = LocalFiles.Create(path))
+            {
+                await reader.CopyAsync(point, EtcdSourceFacts.Sqlite, database, cancellationToken);
+            }
+
+            await Task.Run(() => KineDatabase.Convert(path, converted.Content, cancellationToken), cancellationToken);
+            return Trailer(snapshot).SequenceEqual(Trailer(converted.Content));
+        }
+        finally
+        {
+            File.Delete(path);
+        }
+
+        static byte[] Trailer(Stream file)
+        {
+            var digest = new byte[SHA256.HashSizeInBytes];
+            file.Seek(-digest.Length, SeekOrigin.End);
+            file.ReadExactly(digest);
+            return digest;
+        }
     }
 
     private IReadOnlyList<Finding> Evaluate(string path, Manifest manifest, CancellationToken cancellationToken)
@@ -71,7 +115,7 @@ public sealed class RecordedKeyspace(PointReader reader, string scratch, IProgre
             var recorded = manifest.Sources[RestoreParts.Etcd].Deserialize<Recorded>(DrJson.Options)!;
             return
             [
-                .. Compare(path, recorded, cancellationToken),
+                .. EtcdSourceFacts.Of(manifest).IsFromSqlite ? [] : Compare(path, recorded, cancellationToken),
                 .. SecretLocks.Read(path, cancellationToken).Evaluate(KeyFacts.OfAllSources(manifest)),
             ];
         }

@@ -1,6 +1,7 @@
 using System.Text;
 using Dr.Findings;
 using Dr.Infrastructure.KeyMaterial;
+using Dr.Modules.Checks;
 using Dr.Modules.Topology;
 using Dr.Sources.Etcd.Snapshots;
 
@@ -12,8 +13,19 @@ public sealed class SecretLocks
     // A value begins with k8s:enc:PROVIDER:VERSION:NAME: and the name is that of the key, or of the plugin that has it.
     private const int PartsBeforeName = 4;
     private static readonly byte[] s_trace = Encoding.UTF8.GetBytes(UnprotectedKeys.Trace);
+
+    // For the keys that RKE2 and k3s generate.
+    private static readonly Finding s_onlyInRebuild = new(
+        Severity.Notice,
+        Codes.Proof.SecretsLocked,
+        RestoreParts.Etcd,
+        "a rebuild decrypts the Secrets with the server token, but `dr-restore restore` cannot: the point holds no EncryptionConfiguration",
+        "add clusters[].distribution to dr.yaml; see docs/reference/rke2-and-k3s.md"
+    );
+
     private readonly Dictionary<string, (string Key, bool IsInKms)> _bySecret = new(StringComparer.Ordinal);
     private bool _isOfKubernetes;
+    private bool _hasBootstrapData;
 
     /// <summary>The key names up to the first colon; empty if no Secret is encrypted.</summary>
     public IReadOnlyList<string> Keys =>
@@ -33,21 +45,29 @@ public sealed class SecretLocks
     /// <param name="kept">The point's facts about key material, if any.</param>
     public IEnumerable<Finding> Evaluate(KeyFacts? kept)
     {
+        // RKE2 and k3s keep their keys in the datastore, encrypted with the server token.
+        var hasToken = _hasBootstrapData && kept is not null && ServerTokenCheck.IsKeptIn(kept);
         // Bundles must exist: if no machine could be read, the backup has already reported that.
-        if (_isOfKubernetes && (kept is null || (kept.Bundles.Count > 0 && !kept.KnowsAnyKey())))
+        if (_isOfKubernetes && !hasToken && (kept is null || (kept.Bundles.Count > 0 && !kept.KnowsAnyKey())))
         {
             yield return UnprotectedKeys.Finding;
         }
 
         if (Keys.Count > 0 && kept?.UnlocksSecrets(Keys) != true)
         {
-            yield return new Finding(
-                Severity.Warning,
-                Codes.Proof.SecretsLocked,
-                RestoreParts.Etcd,
-                $"the Secrets in the snapshot are encrypted, and the point holds no EncryptionConfiguration with the keys that they need ({string.Join(", ", Keys)}): without it they are lost",
-                "add the file that the API servers read (`--encryption-provider-config`) to a bundle under clusters[].keys in dr.yaml; if it is kept elsewhere, declare it under clusters[].keys.escrow with `what: EncryptionConfiguration`"
-            );
+            yield return hasToken
+            && Keys.All(key =>
+                key.StartsWith("aescbckey", StringComparison.Ordinal)
+                || key.StartsWith("secretboxkey", StringComparison.Ordinal)
+            )
+                ? s_onlyInRebuild
+                : new Finding(
+                    Severity.Warning,
+                    Codes.Proof.SecretsLocked,
+                    RestoreParts.Etcd,
+                    $"the Secrets in the snapshot are encrypted, and the point holds no EncryptionConfiguration with the keys that they need ({string.Join(", ", Keys)}): without it they are lost",
+                    "add the file that the API servers read (`--encryption-provider-config`) to a bundle under clusters[].keys in dr.yaml; if it is kept elsewhere, declare it under clusters[].keys.escrow with `what: EncryptionConfiguration`"
+                );
         }
 
         // With a KMS, the EncryptionConfiguration holds only a reference to the key.
@@ -68,6 +88,7 @@ public sealed class SecretLocks
     {
         var key = KeyValueRecord.Key(record);
         _isOfKubernetes |= key.SequenceEqual(s_trace);
+        _hasBootstrapData |= key.StartsWith("/bootstrap/"u8);
         if (!key.StartsWith("/registry/secrets/"u8))
         {
             return;

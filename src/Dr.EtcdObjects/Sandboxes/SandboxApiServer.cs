@@ -14,7 +14,7 @@ namespace Dr.EtcdObjects.Sandboxes;
 public sealed class SandboxApiServer(Sandbox sandbox, string program, Inventory inventory)
 {
     public const string Hint =
-        "run `dr-service tools fetch`; or install the cluster's version of kube-apiserver on this machine, and set clusters[].proof.binaries.kubernetes in dr.yaml to its folder";
+        "run `dr-service tools fetch`; or, as for k3s, download the cluster's version of kube-apiserver from https://kubernetes.io/releases/download/, and set clusters[].proof.binaries.kubernetes in dr.yaml to its folder";
 
     private const string Name = "kube-apiserver";
 

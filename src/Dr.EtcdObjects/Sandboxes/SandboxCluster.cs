@@ -99,7 +99,7 @@ public sealed class SandboxCluster(Sandbox sandbox, string etcd, string apiServe
     {
         var programs = new ServerPrograms(environment.Variable("PATH"));
         return (
-            programs.Find(options.FolderOf(Tool.EtcdFolder), "etcd"),
+            SandboxPrograms.FindServer(options, programs),
             programs.Find(options.FolderOf(Tool.ApiServerFolder), "kube-apiserver")
         );
     }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Browsing;
 
@@ -39,6 +40,10 @@ public sealed record HistoryChange(string Part, string Name, ChangeType Change, 
 
     /// <summary>A unified diff; only for changed objects, and only on request.</summary>
     public string? Patch { get; init; }
+
+    /// <summary>Dr cannot decode the value, so its labels are unknown, and a change may concern only its status.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUndecoded { get; init; }
 
     internal HistoryInterval Interval { get; init; } = null!;
 

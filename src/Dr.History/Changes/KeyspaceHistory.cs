@@ -100,6 +100,7 @@ internal sealed class KeyspaceHistory(
                 After = offset,
                 Namespace = item.Object?.Type == ApiTypes.Namespaces ? item.Object.Name : item.Object?.Namespace,
                 IsNamed = item.IsNamed,
+                IsUndecoded = item.IsUndecoded,
                 IsRoutine =
                     item.IsRoutine
                     || before?.Value.IsTerminating == true
@@ -149,15 +150,19 @@ internal sealed class KeyspaceHistory(
         }
 
         var value = StoredValue.Of(bytes);
+        var isUndecoded = value.IsUndecoded && key.StartsWith("/registry/", StringComparison.Ordinal);
         if (_keys.NameOf(key, value) is not { } name)
         {
             // The API server's own records: leases, allocated ranges, and the last compaction.
-            return query is null
+            return query is null || (isUndecoded && KeyPart.Length > 0)
                 ? new(key, key, null, value)
                 {
+                    IsUndecoded = isUndecoded,
                     IsRoutine =
                         key == "compact_rev_key"
-                        || (key.StartsWith("/registry/", StringComparison.Ordinal) && !value.IsEncrypted),
+                        || (
+                            key.StartsWith("/registry/", StringComparison.Ordinal) && !value.IsEncrypted && !isUndecoded
+                        ),
                 }
                 : null;
         }
@@ -166,6 +171,7 @@ internal sealed class KeyspaceHistory(
             ? new(key, _names.Of(name), name, value with { Outline = null })
             {
                 IsNamed = _selection.Names(name),
+                IsUndecoded = isUndecoded,
                 IsRoutine = name.Type.Kind is "Lease" or "Event" && !_selection.Names(name),
                 Bytes = keepsValues && ObjectText.MayBeShown(name.Type) ? bytes.ToArray() : null,
             }
@@ -178,6 +184,8 @@ internal sealed class KeyspaceHistory(
         public bool IsNamed { get; init; }
 
         public bool IsRoutine { get; init; }
+
+        public bool IsUndecoded { get; init; }
 
         public byte[]? Bytes { get; init; }
     }

@@ -81,6 +81,9 @@ internal sealed record StoredValue(UInt128 Fingerprint)
 
     public bool IsEncrypted { get; init; }
 
+    /// <summary>An API server has written it in an encoding that Dr cannot read, such as CBOR.</summary>
+    public bool IsUndecoded { get; init; }
+
     public static StoredValue Of(ReadOnlySpan<byte> value)
     {
         try
@@ -102,7 +105,11 @@ internal sealed record StoredValue(UInt128 Fingerprint)
             // Any client may write any bytes.
         }
 
-        return new(PointItem.FingerprintOf(value)) { IsEncrypted = value.StartsWith("k8s:enc:"u8) };
+        return new(PointItem.FingerprintOf(value))
+        {
+            IsEncrypted = value.StartsWith("k8s:enc:"u8),
+            IsUndecoded = !value.IsEmpty && !value.StartsWith("k8s"u8) && !value.StartsWith("{"u8),
+        };
     }
 
     private static StoredValue? OfJson(ReadOnlySpan<byte> value)

@@ -7,6 +7,9 @@ public sealed record ApiRequest(string Attempted, HttpMethod Method, string Path
 {
     public const string Json = "application/json";
 
+    /// <summary>For <see cref="Accept"/>: a list with only the metadata of its objects.</summary>
+    public const string MetadataList = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
+
     public ReadOnlyMemory<byte>? Body { get; init; }
 
     public string ContentType { get; init; } = Json;

@@ -20,6 +20,8 @@ public interface IRebuiltCluster
     /// <summary>The group of a node that is joining.</summary>
     string BootstrapGroup { get; }
 
+    NodeAdvice Advice { get; }
+
     /// <summary>A control plane whose API server was ready.</summary>
     IHost ControlPlane(StepContext context);
 
@@ -37,6 +39,13 @@ public interface IRebuiltCluster
     /// <summary>Whether the run concerns that node. A replacement concerns only the nodes that it replaces.</summary>
     bool Concerns(RestorePlan plan, string node);
 }
+
+/// <summary>The words of a distribution for the hints of the shared steps.</summary>
+/// <param name="Section">Its key in the inventory.</param>
+/// <param name="ReadLog">How to read why a node is not ready.</param>
+/// <param name="Reconnect">How to make a surviving worker use the new control planes.</param>
+/// <param name="Retire">How to stop the containers of a machine for good.</param>
+public sealed record NodeAdvice(string Section, string ReadLog, string Reconnect, string Retire);
 
 /// <summary>What must be ready at the end of a run.</summary>
 /// <param name="NewNodes">Machines that were empty: a container there counts only if it started after <paramref name="RestartedAfter"/>.</param>

@@ -145,7 +145,7 @@ public sealed class RemoveNodesAction(string name, IRebuiltCluster cluster) : IS
         return findings;
     }
 
-    private static Finding Removed(ClusterNode node, bool isRunning) =>
+    private Finding Removed(ClusterNode node, bool isRunning) =>
         new(
             isRunning ? Severity.Warning : Severity.Notice,
             Codes.Kubeadm.NodeRemoved,
@@ -156,26 +156,26 @@ public sealed class RemoveNodesAction(string name, IRebuiltCluster cluster) : IS
                 + (
                     node.IsControlPlane
                         ? "copy its etcd data, which may be newer than the point, and then "
-                        : "set the new endpoint in its /etc/kubernetes/kubelet.conf and restart the kubelet, or "
+                        : $"{cluster.Advice.Reconnect}, or "
                 )
-                + "run `kubeadm reset` there"
+                + cluster.Advice.Retire
         );
 
-    private static Finding Dropped(string node) =>
+    private Finding Dropped(string node) =>
         new(
             Severity.Warning,
             Codes.Kubeadm.NodeDisconnected,
             node,
             $"{node} joined after the point, so the restored cluster does not have it; its containers may still be running",
-            "restart its kubelet, which registers the node again, and resume the run; or run `kubeadm reset` there"
+            $"restart its kubelet, which registers the node again, and resume the run; or {cluster.Advice.Retire}"
         );
 
-    private static Finding Disconnected(ClusterNode node) =>
+    private Finding Disconnected(ClusterNode node) =>
         new(
             Severity.Critical,
             Codes.Kubeadm.NodeDisconnected,
             node.Name,
             $"the kubelet of {node.Name} ({node.Address}) is running, but sends no heartbeat; the node and its pods were kept",
-            "set the server in its /etc/kubernetes/kubelet.conf to the new endpoint and restart the kubelet, or shut the machine down; then resume the run"
+            $"{cluster.Advice.Reconnect}, or shut the machine down; then resume the run"
         );
 }

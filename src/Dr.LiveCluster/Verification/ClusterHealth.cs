@@ -48,7 +48,7 @@ internal sealed class ClusterHealth(
             .Concat(Workloads)
             .All(readiness => readiness.Problem is null || readiness.IsStuck);
 
-    public IEnumerable<Finding> Findings =>
+    public IEnumerable<Finding> Findings(string readLog) =>
         [
             .. Report(
                 ControlPlanePods,
@@ -56,12 +56,7 @@ internal sealed class ClusterHealth(
                 Codes.Kubeadm.ControlPlaneNotReady,
                 name => $"read `kubectl -n kube-system logs {name}`, or /var/log/pods on its machine"
             ),
-            .. Report(
-                Nodes,
-                Severity.Critical,
-                Codes.Kubeadm.NodeNotReady,
-                name => $"read `journalctl -u kubelet` on {name}"
-            ),
+            .. Report(Nodes, Severity.Critical, Codes.Kubeadm.NodeNotReady, name => $"{readLog} on {name}"),
             .. Report(
                 Workloads,
                 Severity.Warning,

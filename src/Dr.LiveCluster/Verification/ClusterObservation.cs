@@ -21,6 +21,25 @@ public sealed record ClusterObservation(
     /// <summary>The ready nodes whose kubelet the API server reaches, as for <c>kubectl logs</c>. Null in a run of an earlier release.</summary>
     public ReadyCount? Kubelets { get; init; }
 
+    public IEnumerable<(string, string)> ToLines() =>
+        [
+            .. ControlPlanePods.Total == 0 ? [] : new[] { ("control plane", $"{ControlPlanePods} pods ready") },
+            ("nodes", $"{Nodes} ready, with a fresh heartbeat"),
+            .. Kubelets is { } kubelets ? new[] { ("kubelets", $"{kubelets} reached by the API server") } : [],
+            ("workloads", $"{Workloads} ready"),
+            ("Secrets", Secrets is { } secrets ? $"{secrets} read" : "NOT readable"),
+            (
+                "probe",
+                Probe switch
+                {
+                    ProbeResult.Passed => "a new pod resolved a Service and reached it",
+                    ProbeResult.Failed => "FAILED: see the findings",
+                    _ => "NOT checked: see the findings",
+                }
+            ),
+            .. VolumesNotRestored.Count == 0 ? [] : new[] { ("volumes NOT restored", $"{VolumesNotRestored.Count}") },
+        ];
+
     public IEnumerable<RestoreItem> ToRows(string part) =>
         [
             new RestoreItem(part, part)

@@ -7,6 +7,8 @@ internal static class PodNetworkProbe
 {
     // Every node has the sandbox image. containerd lists the one that is really there.
     private const string ImageScript = """
+        PATH=$PATH:/var/lib/rancher/rke2/bin
+        [ ! -S /run/k3s/containerd/containerd.sock ] || export CONTAINERD_ADDRESS=/run/k3s/containerd/containerd.sock
         { ctr -n k8s.io images ls -q; kubeadm config images list --kubernetes-version "$(kubeadm version -o short)"; } 2>/dev/null |
           grep -E '/[a-z-]*pause:[^@]*$' | head -n 1
         """;
@@ -17,7 +19,7 @@ internal static class PodNetworkProbe
         for file in $(grep -ls -e "$1" -e "$(echo "$1" | tr - _)" /proc/[0-9]*/cgroup); do
           [ "$(readlink "${file%/cgroup}/ns/net")" = "$own" ] || ! grep -qs nameserver "${file%/cgroup}/root/etc/resolv.conf" || process=${file%/cgroup}
         done
-        [ -n "$process" ] || { echo "cannot find its process: a sandboxed runtime needs kubeadm.probeImage" >&2; exit 1; }
+        [ -n "$process" ] || { echo "cannot find its process: a sandboxed runtime needs probeImage in the inventory" >&2; exit 1; }
         copy=/run/dr-probe-$$; trap 'rm -f "$copy"' EXIT; cat "$process/root/etc/resolv.conf" >"$copy"
         inside() { nsenter --net="$process/ns/net" "$@"; }
         address=$(inside unshare --mount sh -c 'mount --bind "$0" /etc/resolv.conf && exec timeout 5 getent -s dns ahosts "$1."' "$copy" "$2" | head -n 1 | cut -d' ' -f1)

@@ -49,7 +49,7 @@ internal sealed class ProbePod(IRebuiltCluster cluster, ApiClient api)
                     Codes.Kubeadm.ProbeNotChecked,
                     "probe",
                     "scheduling, DNS and Services were not checked: no ready machine of the inventory has a pause image",
-                    "set kubeadm.probeImage in the inventory to an image with sh and nc"
+                    $"set {cluster.Advice.Section}.probeImage in the inventory to an image with sh and nc"
                 )
             );
         }

@@ -10,8 +10,6 @@ namespace Dr.LiveCluster.Verification;
 /// <summary>Verifies that the cluster works for its users: nodes, control plane, kubelets, workloads, Secrets, DNS and Services.</summary>
 public sealed class VerifyClusterAction(string name, IRebuiltCluster cluster) : IStepAction
 {
-    private const string MetadataOnly = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
-
     // The scheduler retries a pod within 10 seconds after the nodes have changed.
     private static readonly TimeSpan s_settle = TimeSpan.FromSeconds(20);
 
@@ -46,7 +44,12 @@ public sealed class VerifyClusterAction(string name, IRebuiltCluster cluster) : 
         return StepOutcome.With(
             Describe(health),
             observation,
-            [.. health.Findings, .. unreachable, .. new[] { unreadable, probeFinding }.OfType<Finding>(), .. volumes]
+            [
+                .. health.Findings(cluster.Advice.ReadLog),
+                .. unreachable,
+                .. new[] { unreadable, probeFinding }.OfType<Finding>(),
+                .. volumes,
+            ]
         );
     }
 
@@ -131,7 +134,7 @@ public sealed class VerifyClusterAction(string name, IRebuiltCluster cluster) : 
         {
             return (
                 (
-                    await new ObjectList(api, ApiTypes.Secrets, accept: MetadataOnly).SelectAsync(
+                    await new ObjectList(api, ApiTypes.Secrets, accept: ApiRequest.MetadataList).SelectAsync(
                         _ => true,
                         cancellationToken
                     )

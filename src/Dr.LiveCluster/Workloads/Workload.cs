@@ -42,6 +42,17 @@ public sealed record Workload(string Name, long Desired, long Ready)
             : $"{kind}/{space}/{name}";
     }
 
+    /// <summary>The names of those that have all their pods, and should have any.</summary>
+    public static async Task<IReadOnlyList<string>> ListReadyAsync(
+        ApiClient api,
+        CancellationToken cancellationToken
+    ) =>
+        [
+            .. (await ListAsync(api, cancellationToken))
+                .Where(workload => workload.Desired > 0 && workload.Ready >= workload.Desired)
+                .Select(workload => workload.Name),
+        ];
+
     public static async Task<IReadOnlyList<Workload>> ListAsync(ApiClient api, CancellationToken cancellationToken)
     {
         var lists = await Task.WhenAll(

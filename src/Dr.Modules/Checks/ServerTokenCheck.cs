@@ -14,18 +14,22 @@ public sealed class ServerTokenCheck
     public const string Prefix = "/bootstrap/";
 
     private const string Hint =
-        "add /var/lib/rancher/rke2/server/token (k3s: /var/lib/rancher/k3s/server/token) to a bundle under clusters[].keys in dr.yaml";
+        "name the servers of this cluster under clusters[].distribution in dr.yaml, which captures the token";
 
     private readonly List<string> _keys = [];
     private readonly List<BundleFile> _tokens = [];
     private bool _isInEscrow;
 
+    /// <summary>Whether a file with the name of a token is captured, or the token is in escrow.</summary>
+    public static bool IsKeptIn(KeyFacts facts) =>
+        facts.IsKeptElsewhere("token") || facts.Bundles.Any(bundle => bundle.Files.Any(file => IsToken(file.Path)));
+
     public void AddBootstrapKeys(IEnumerable<string> keys) => _keys.AddRange(keys);
 
     public void AddKeyMaterial(IEnumerable<BundleFile> files, KeyFacts facts)
     {
-        _tokens.AddRange(files.Where(file => file.IsFile && Path.GetFileName(file.Path) is "token" or "node-token"));
-        _isInEscrow = facts.IsKeptElsewhere("token");
+        _tokens.AddRange(files.Where(file => file.IsFile && IsToken(file.Path)));
+        _isInEscrow |= facts.IsKeptElsewhere("token");
     }
 
     /// <summary>Evaluates what was added for one cluster, and resets.</summary>
@@ -54,7 +58,7 @@ public sealed class ServerTokenCheck
                     Codes.Keys.ServerTokenWrong,
                     _tokens[0].Path,
                     $"{_tokens[0].Path} is not the server token of this RKE2 or k3s cluster, so its snapshot cannot be restored with it",
-                    $"{Hint}, from a server node of this cluster"
+                    Hint
                 ),
             ];
         }
@@ -73,8 +77,10 @@ public sealed class ServerTokenCheck
             ];
     }
 
-    // A token is K10<CA hash>::<user>:<password>, or the password alone.
-    private static string KeyOf(BundleFile file)
+    private static bool IsToken(string path) => Path.GetFileName(path) is "token" or "node-token";
+
+    /// <summary>The key of the data that a token decrypts. A token is <c>K10CA-HASH::USER:PASSWORD</c>, or the password alone.</summary>
+    public static string KeyOf(BundleFile file)
     {
         var token = KeyReading.Text(file).Trim();
         var password = token.StartsWith("K10", StringComparison.Ordinal)

@@ -27,6 +27,9 @@ public sealed record PartDefinition(string Name)
     /// <summary>If the inventory describes this part, it and these parts are restored together or not at all.</summary>
     public IReadOnlyList<string> Needs { get; init; } = [];
 
+    /// <summary>The one of <see cref="Needs"/> whose data it restores with its own steps. That part then has no section and no steps.</summary>
+    public string? Restores { get; init; }
+
     /// <summary>The parts that are left out if this one is restored.</summary>
     public IReadOnlyList<PartRule> Excludes { get; init; } = [];
 

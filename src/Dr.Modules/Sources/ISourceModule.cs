@@ -90,6 +90,15 @@ public interface ISourceModule
     Task<Inventory> PrepareProofAsync(ProofContext context, Inventory inventory, CancellationToken cancellationToken) =>
         Task.FromResult(inventory);
 
+    /// <summary>Checks that the point holds all that a rebuild needs of a source which no sandbox restores.</summary>
+    /// <param name="scratch">A private folder for temporary files.</param>
+    /// <returns>A critical finding keeps the point from being proven.</returns>
+    Task<IReadOnlyList<Finding>> CheckCompleteAsync(
+        RestoreSource.FromPoint source,
+        string scratch,
+        CancellationToken cancellationToken
+    ) => Task.FromResult<IReadOnlyList<Finding>>([]);
+
     /// <summary>The databases inside its data that the point knows, each as a row that is not tried yet. Pure.</summary>
     IEnumerable<ProofRow> DatabasesIn(Manifest manifest) => [];
 

@@ -25,9 +25,19 @@ public sealed partial record ProgramSearch(
 
     /// <summary>Finds a program that can be copied from the cluster.</summary>
     /// <param name="part">See <see cref="RequiredProgram.ProvesPart"/>.</param>
-    public async Task<RequiredProgram> OfClusterAsync(string name, string? part, CancellationToken cancellationToken)
+    public Task<RequiredProgram> OfClusterAsync(string name, string? part, CancellationToken cancellationToken) =>
+        InFolderAsync(Context.Programs.FolderOf(Tool.FolderOf(name)!), name, part, cancellationToken);
+
+    /// <inheritdoc cref="OfClusterAsync"/>
+    /// <param name="folder">Null for the PATH.</param>
+    public async Task<RequiredProgram> InFolderAsync(
+        string? folder,
+        string name,
+        string? part,
+        CancellationToken cancellationToken
+    )
     {
-        var path = Installed.Find(Context.Programs.FolderOf(Tool.FolderOf(name)!), name);
+        var path = Installed.Find(folder, name);
         var tool = Fetched.GetValueOrDefault(path ?? "");
         return new(name, "proofs", path, $"{Fetch}, or install the cluster's version on the PATH")
         {

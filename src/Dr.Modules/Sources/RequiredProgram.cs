@@ -23,6 +23,10 @@ public sealed partial record RequiredProgram(string Name, string Purpose, string
     [JsonIgnore]
     public string? ProvesPart { get; init; }
 
+    /// <summary>The newest minor version whose data it can prove; null if that is its own.</summary>
+    [JsonIgnore]
+    public Version? Reads { get; init; }
+
     /// <summary>Null if the text has no version.</summary>
     public static Version? MinorOf(string? version) =>
         System.Version.TryParse(Minor().Match(version ?? "").Value, out var parsed) ? parsed : null;

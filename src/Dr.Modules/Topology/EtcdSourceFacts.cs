@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using Dr.Errors;
 using Dr.Json;
 using Dr.Manifests;
@@ -10,6 +11,8 @@ namespace Dr.Modules.Topology;
 public sealed record EtcdSourceFacts
 {
     private static readonly ArtifactName s_v2Keys = ArtifactName.Parse("etcd/v2-keys.json");
+
+    public static ArtifactName Sqlite { get; } = ArtifactName.Parse("etcd/state.db");
 
     public required long Revision { get; init; }
 
@@ -41,6 +44,10 @@ public sealed record EtcdSourceFacts
     /// <summary>Whether keys of the v2 store were captured beside the snapshot, see <c>V2Rule</c>.</summary>
     public bool HasV2Keys { get; init; }
 
+    /// <summary>Whether the snapshot was converted from the SQLite database of k3s, which the point holds too.</summary>
+    [JsonIgnore]
+    public bool IsFromSqlite { get; init; }
+
     /// <summary>When the capture began; null for a plain file, which does not say.</summary>
     public DateTimeOffset? CapturedAt { get; init; }
 
@@ -67,6 +74,7 @@ public sealed record EtcdSourceFacts
                 // Read only this value, so that unreadable object facts cannot block an etcd restore.
                 KubernetesVersion = (string?)manifest.Sources[RestoreParts.Objects]?["serverVersion"],
                 HasV2Keys = manifest.Artifacts.Any(artifact => artifact.Name == s_v2Keys),
+                IsFromSqlite = manifest.Artifacts.Any(artifact => artifact.Name == Sqlite),
             };
         }
         catch (JsonException exception)

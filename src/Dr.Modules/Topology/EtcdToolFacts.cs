@@ -31,6 +31,19 @@ public sealed record EtcdToolFacts(string Version, string Server, string Restore
         && theirs is { Major: 3, Minor: >= 6 }
         && mine.Minor < theirs.Minor;
 
+    /// <summary>
+    /// The newest minor version whose snapshots these tools can restore in a sandbox; null if that is their own. etcd 3.5 ignores the
+    /// storage version, and up to 3.7 that is the only change of the file (<c>schemaChanges</c> in etcd's source). Later servers check it.
+    /// </summary>
+    public static Version? NewestProvable(string? version) =>
+        version?.StartsWith("3.5.", StringComparison.Ordinal) == true ? new(3, 7) : null;
+
+    /// <summary>Whether they can prove a snapshot of that newer server, although no real cluster may be downgraded this way.</summary>
+    public bool CanProveNewer(string serverVersion) =>
+        System.Version.TryParse(serverVersion, out var theirs)
+        && theirs is { Major: 3, Minor: >= 6 }
+        && theirs.Minor <= NewestProvable(Version)?.Minor;
+
     /// <summary>etcd 3.6 removed <c>etcdctl snapshot restore</c>.</summary>
     public bool LacksEtcdutl() =>
         System.Version.TryParse(Version, out var mine)

@@ -6,6 +6,9 @@ public static class RestoreParts
     public const string Keys = "keys";
     public const string Etcd = "etcd";
     public const string Kubeadm = "kubeadm";
+
+    /// <summary>The nodes of RKE2 or k3s.</summary>
+    public const string Distribution = "distribution";
     public const string MySql = "mysql";
     public const string Objects = "objects";
 

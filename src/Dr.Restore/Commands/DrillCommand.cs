@@ -107,6 +107,15 @@ internal sealed class DrillCommand : DrCommand
             Accepted = invocation.Value(_accept) ?? [],
         };
         var plan = await composition.PlanAsync(inventory, source, [], cancellationToken);
+        if (plan.Steps.Any(step => step.IsManual))
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                "a drill cannot rebuild this cluster, because the restore has commands that you must run",
+                "rehearse with `dr-restore run latest --inventory FILE --rehearsal`; a drill without --inventory still uses a sandbox"
+            );
+        }
+
         await _consent.AskAsync(invocation, plan, cancellationToken);
         return new RehearsalDrill(plan, scratch, composition.Restoring);
     }

@@ -16,11 +16,11 @@ internal sealed class InventoryCommand : DrCommand
     private readonly SshOptions _ssh = new();
     private readonly Option<IReadOnlyList<string>> _controlPlanes = Machines(
         "--control-planes",
-        "the new control planes of a kubeadm cluster"
+        "the new control planes of kubeadm, or the new servers of RKE2 or k3s"
     );
     private readonly Option<IReadOnlyList<string>> _etcd = Machines(
         "--etcd",
-        "the new machines of etcd members that run as systemd units, alone or as the external etcd of the control planes"
+        "the new machines of etcd members that run as systemd units, alone or as the external etcd of the control planes; with split roles of RKE2 or k3s, the servers with etcd"
     );
     private readonly Option<IReadOnlyList<string>> _workers = Machines("--workers", "the new workers");
     private readonly Option<string> _to = new("--to")
@@ -34,7 +34,7 @@ internal sealed class InventoryCommand : DrCommand
         : base(
             environment,
             "inventory",
-            "Generate the inventory for a kubeadm or etcd cluster from a point and the new addresses."
+            "Generate the inventory for a Kubernetes or etcd cluster from a point and the new addresses."
         )
     {
         Arguments.Add(_point = RestoreArguments.Point(environment));
@@ -76,7 +76,7 @@ internal sealed class InventoryCommand : DrCommand
             throw new DrException(
                 ErrorCode.Usage,
                 "the inventory needs the addresses of --control-planes, or of --etcd alone",
-                "use --control-planes and --workers for a kubeadm cluster, and --etcd for members that run as systemd units"
+                "use --control-planes and --workers for a Kubernetes cluster, and --etcd for members that run as systemd units"
             );
         }
 
@@ -86,7 +86,9 @@ internal sealed class InventoryCommand : DrCommand
             points.Reader.Description,
             points.OpenForRestoreAsync(
                 text,
-                isEtcdAlone ? [RestoreParts.Etcd] : [RestoreParts.Etcd, RestoreParts.Kubeadm],
+                isEtcdAlone
+                    ? [RestoreParts.Etcd]
+                    : [RestoreParts.Etcd, RestoreParts.Kubeadm, RestoreParts.Distribution],
                 cancellationToken
             )
         );

@@ -10,6 +10,7 @@ using Dr.Modules.Measurements;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
+using Dr.Recovery.Running;
 using Dr.Restore.Views;
 using Dr.Runs;
 
@@ -69,11 +70,20 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
     /// <summary>Runs the restore, prints the report, and returns its outcome.</summary>
     public async Task<ErrorCode?> RestoreAsync(Func<ClusterRestore, Task<RestoreReport>> restore)
     {
-        var report = await _input.KeepDuringAsync(() =>
-            invocation.WithProgressAsync(progress => restore(Restoring(progress)))
-        );
-        invocation.Write(report, console => RestoreText.Write(console, report, invocation.Modules()));
-        return report.Outcome;
+        try
+        {
+            var report = await _input.KeepDuringAsync(() =>
+                invocation.WithProgressAsync(progress => restore(Restoring(progress)))
+            );
+            invocation.Write(report, console => RestoreText.Write(console, report, invocation.Modules()));
+            return report.Outcome;
+        }
+        catch (RunPausedException pause)
+        {
+            var paused = new PausedRun(pause.Run, pause.Message, pause.Tasks);
+            invocation.Write(paused, paused.Show);
+            return pause.Code;
+        }
     }
 
     /// <summary>The one sandbox of the command.</summary>

@@ -70,7 +70,10 @@ internal static class HistoryText
             return $"{first.Part}:{first.Name}: {rows} {verb}{(changes.Count > 1 ? $" in {changes.Count} transactions" : "")}";
         }
 
-        var names = changes.Select(change => $"{change.Part}:{change.Name}").Distinct().ToList();
+        var names = changes
+            .Select(change => $"{change.Part}:{change.Name}{(change.IsUndecoded ? " (not decoded)" : "")}")
+            .Distinct()
+            .ToList();
         return $"{first.Change.Word()} {string.Join(", ", names.Take(MaxNames))}"
             + (
                 names.Count > MaxNames ? $" and {names.Count - MaxNames} more"

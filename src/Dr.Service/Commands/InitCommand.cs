@@ -54,9 +54,9 @@ internal sealed class InitCommand : DrCommand
         var file = Directory.Exists(named) ? Path.Combine(named, ConfigurationFile.Name) : named;
         if (_discovery.IsWanted(invocation))
         {
-            await _discovery.RunAsync(invocation, file, cancellationToken);
+            var outcome = await _discovery.RunAsync(invocation, file, cancellationToken);
             EditorSchema.Configuration.WriteBeside(file, typeof(InitCommand).Assembly);
-            return null;
+            return outcome;
         }
 
         NewFile.Write(file, $"{EditorSchema.Configuration.Line}\n{Assets.Read(Template)}");

@@ -58,7 +58,8 @@ internal sealed class InitDiscovery
 
     public bool IsForService(Invocation invocation) => invocation.Value(_service);
 
-    public async Task RunAsync(Invocation invocation, string file, CancellationToken cancellationToken)
+    /// <returns>Null for exit code 0.</returns>
+    public async Task<ErrorCode?> RunAsync(Invocation invocation, string file, CancellationToken cancellationToken)
     {
         var name = ClusterName.Parse(invocation.Value(_name) ?? "production");
         var store = StoreChoice.Of(invocation.PathOf(_directory), invocation.Value(_s3), invocation.Value(_endpoint));
@@ -86,6 +87,7 @@ internal sealed class InitDiscovery
             cancellationToken
         );
         invocation.Write(report, console => Show(console, report, setup.ForService));
+        return report.Works ? null : ErrorCode.Degraded;
     }
 
     private static string DefaultKubeconfig(ProgramEnvironment environment) =>
@@ -137,17 +139,21 @@ internal sealed class InitDiscovery
     )
     {
         console.Facts(
-            ("distribution", $"{cluster.Distribution}, Kubernetes {cluster.KubernetesVersion}"),
+            (
+                "distribution",
+                $"{cluster.Distribution}, Kubernetes {cluster.KubernetesVersion}{(cluster.IsProvisionedByRancher ? ", provisioned by Rancher" : "")}"
+            ),
             ("control planes", string.Join(", ", cluster.ControlPlanes.DefaultIfEmpty("none found"))),
             (
                 "etcd",
-                cluster.Etcd is null ? "not found" : $"{cluster.Etcd}: {string.Join(", ", cluster.EtcdEndpoints)}"
+                cluster.Sqlite is { } sqlite ? $"in SQLite: {sqlite.Path} on {sqlite.Server}"
+                : cluster.Etcd is null ? "not found"
+                : $"{cluster.Etcd}: {string.Join(", ", cluster.EtcdEndpoints)}"
             ),
             ("key material", HumanText.Count(cluster.KeyMaterial.Count, "file")),
             (
                 "encryption at rest",
-                cluster.EncryptionConfiguration
-                    ?? (cluster.Distribution == DiscoveredCluster.Kubeadm ? "off" : "not checked")
+                cluster.EncryptionConfiguration ?? (cluster.ControlPlanes.Count > 0 ? "off" : "not checked")
             )
         );
         List(console, "Not discovered", cluster.NotDiscovered);

@@ -1,9 +1,12 @@
+using Dr.Distributions.Capture;
+using Dr.Distributions.Model;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.LiveCluster.Nodes;
+using Dr.Modules.Topology;
 using Dr.Randomness;
 using Dr.Recovery;
 using Dr.Sources.Kubeadm.Capture;
@@ -22,10 +25,14 @@ internal sealed class ClusterDiscovery(ApiClient api, SshAccess ssh, IRandomSour
     public async Task<DiscoveredCluster> RunAsync(CancellationToken cancellationToken)
     {
         var version = api.Capabilities.Text;
-        var planes = (await api.ListAsync(ApiTypes.Nodes, ClusterNode.Of, cancellationToken))
+        var nodes = await api.ListAsync(ApiTypes.Nodes, node => node, cancellationToken);
+        // A server that has only etcd comes last.
+        var planes = nodes
+            .Select(ClusterNode.Of)
             .Where(node => node.IsControlPlane)
+            .OrderBy(node => !NodeRoles.Of(node).Contains(RoleNames.Master))
             .ToList();
-        var rancher = Array.Find(["rke2", "k3s"], name => version.Contains($"+{name}", StringComparison.Ordinal));
+        var rancher = Distribution.Of(version, nodes);
         if (
             planes.Count == 0
             || (rancher is null && await api.FindAsync(KubeadmCluster.ConfigMap, cancellationToken) is null)
@@ -54,7 +61,7 @@ internal sealed class ClusterDiscovery(ApiClient api, SshAccess ssh, IRandomSour
         }
 
         var found = new DiscoveredCluster(
-            rancher ?? DiscoveredCluster.Kubeadm,
+            rancher?.Name ?? DiscoveredCluster.Kubeadm,
             version,
             [.. logins.OrderBy(login => login.Error is not null).Select(login => login.Host.Name)]
         )
@@ -68,7 +75,7 @@ internal sealed class ClusterDiscovery(ApiClient api, SshAccess ssh, IRandomSour
         };
         return rancher is null
             ? await OfKubeadmAsync(found, hosts, planes, cancellationToken)
-            : await OfRancherAsync(found, hosts[0], planes, cancellationToken);
+            : await OfRancherAsync(found, rancher, hosts, cancellationToken);
     }
 
     // why the name too: the user's SSH configuration and known hosts may have only that
@@ -166,66 +173,56 @@ internal sealed class ClusterDiscovery(ApiClient api, SshAccess ssh, IRandomSour
 
     private async Task<DiscoveredCluster> OfRancherAsync(
         DiscoveredCluster found,
-        IHost host,
-        IReadOnlyList<ClusterNode> planes,
+        Distribution distribution,
+        IReadOnlyList<IHost> hosts,
         CancellationToken cancellationToken
     )
     {
-        var server = $"/var/lib/rancher/{found.Distribution}/server";
-        var (token, authority) = ($"{server}/token", $"{server}/tls/etcd/server-ca");
-        var configuration = $"/etc/rancher/{found.Distribution}/config.yaml";
-        var files = (
-            await RemoteFiles.ReadAsync(
-                host,
-                [
-                    token,
-                    configuration,
-                    $"{configuration}.d",
-                    $"{authority}.crt",
-                    $"{authority}.key",
-                    $"{server}/db/etcd/name",
-                ],
-                cancellationToken
-            )
-        ).ToDictionary(file => file.Path);
-        var hasEtcd =
-            files.ContainsKey($"{server}/db/etcd/name")
-            && files.ContainsKey($"{authority}.crt")
-            && files.ContainsKey($"{authority}.key");
-        return found with
+        var reading = await new DistributionReader(distribution, HostAt, api.Clock).ReadAsync(hosts, cancellationToken);
+        var (cluster, keys, nodes) = reading.Material;
+        found = found with
         {
-            Etcd = hasEtcd ? "stacked" : null,
-            EtcdEndpoints = hasEtcd ? ClientUrls(planes) : [],
-            EtcdCredentials = hasEtcd
-                ? new ClientCertificates(api.Clock, random).Issue(
-                    files[$"{authority}.crt"],
-                    files[$"{authority}.key"],
-                    $"CN={EtcdUser}",
-                    s_certificateLifetime
-                )
-                : null,
             KeyMaterial =
             [
-                .. new[] { token, configuration, $"{configuration}.d" }.Where(path =>
-                    files.Keys.Any(file => StaticPod.IsWithin(file, path))
-                ),
+                .. keys
+                    .Files.Concat(nodes.Values.SelectMany(node => node.Files))
+                    .Select(file => file.Path)
+                    .Except([UnitSettings.Path]),
             ],
+            EncryptionConfiguration = reading.Encryption?.Path,
+            IsProvisionedByRancher = cluster.IsProvisionedByRancher,
             NotDiscovered =
             [
                 .. found.NotDiscovered,
-                .. files.ContainsKey(token)
-                    ? []
-                    : new[]
-                    {
-                        $"The server token: {token} cannot be read on {host.Name}. Add it under `keys`; the snapshot cannot be restored without it.",
-                    },
-                .. hasEtcd
-                    ? []
-                    : new[]
-                    {
-                        $"The datastore: {host.Name} has no embedded etcd below {server}. Add `etcd` or `mysql`; Dr does not back up SQLite.",
-                    },
+                .. reading.Findings.Select(finding => $"{finding.Subject}: {finding.Message}; {finding.Hint}."),
             ],
+        };
+        return cluster.Datastore switch
+        {
+            Datastore.Sqlite => found with
+            {
+                Sqlite = new($"{reading.Settings.ServerFolder}/db/state.db", reading.Server.Name),
+            },
+            Datastore.Etcd => found with
+            {
+                Etcd = "stacked",
+                EtcdEndpoints = ClientUrls([
+                    .. cluster.Nodes.Where(node => NodeRoles.Of(node).Contains(RoleNames.Etcd)),
+                ]),
+                EtcdCredentials = await ServerKeys.IssueEtcdClientAsync(
+                    reading.Server,
+                    reading.Settings,
+                    (authority, key) =>
+                        new ClientCertificates(api.Clock, random).Issue(
+                            authority,
+                            key,
+                            $"CN={EtcdUser}",
+                            s_certificateLifetime
+                        ),
+                    cancellationToken
+                ),
+            },
+            _ => found,
         };
     }
 

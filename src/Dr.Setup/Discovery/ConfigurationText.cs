@@ -41,10 +41,7 @@ internal sealed record ConfigurationText(
                 volumes:
                   types: all
                   ssh: {YamlQuoting.Ssh(Ssh)}
-
-                # `dr-service run` stores every change, so that any moment can be restored: docs/guides/continuous-protection.md
-                continuous: {"{every: 10s, keep: 7d}"}
-
+            {Continuous}
                 # Who can open the recovery points.
                 recipients:
                   - {Recovery}    # {RecoveryIdentity}
@@ -66,16 +63,34 @@ internal sealed record ConfigurationText(
 
             """;
 
-    private string Etcd =>
-        Cluster.EtcdEndpoints.Count == 0
+    private string Continuous =>
+        Cluster.Sqlite is not null
             ? ""
-            : $"""
+            : """
 
-                    # All members of the {Cluster.Etcd} etcd.
-                    etcd:
-                      endpoints: {List(Cluster.EtcdEndpoints)}
-                {EtcdTls}{EtcdLogin}
+                    # `dr-service run` stores every change, so that any moment can be restored: docs/guides/continuous-protection.md
+                    continuous: {every: 10s, keep: 7d}
+
                 """;
+
+    private string Etcd =>
+        Cluster.Sqlite is { } sqlite
+            ? $"""
+
+                    # k3s keeps the keys of etcd in SQLite, which has no continuous protection.
+                    etcd:
+                      sqlite: {Text(sqlite.Path)}
+                      ssh: {$"{{address: {Text(sqlite.Server)}, {YamlQuoting.Ssh(Ssh)[1..]}"}
+
+                """
+        : Cluster.EtcdEndpoints.Count == 0 ? ""
+        : $"""
+
+                # All members of the {Cluster.Etcd} etcd.
+                etcd:
+                  endpoints: {List(Cluster.EtcdEndpoints)}
+            {EtcdTls}{EtcdLogin}
+            """;
 
     private string EtcdLogin => Cluster.HasEtcdLogin ? $"      ssh: {YamlQuoting.Ssh(Ssh)}\n" : "";
 
@@ -96,15 +111,14 @@ internal sealed record ConfigurationText(
 
                 """
         : Cluster.KeyMaterial.Count == 0 ? ""
-        : $$"""
+        : $"""
 
-                # The server token, without which the snapshot cannot be restored.
-                keys:
-                  recipients: [{{Recovery}}]    # only the identity in the safe opens the keys
-                  hosts:
-                    - {name: server, address: {{Text(Cluster.ControlPlanes[0])}}, ssh: {{YamlQuoting.Ssh(Ssh)}} }
-                  bundles:
-                    server: {host: server, paths: {{List(Cluster.KeyMaterial)}} }
+                # The server token, and the configuration and password of every node: docs/reference/rke2-and-k3s.md
+                distribution:
+                  name: {Cluster.Distribution}
+                  servers: {List(Cluster.ControlPlanes)}
+                  ssh: {YamlQuoting.Ssh(Ssh)}
+                  recipients: [{Recovery}]   # only the identity in the safe opens the token
 
             """;
 }

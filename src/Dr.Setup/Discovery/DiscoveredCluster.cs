@@ -18,6 +18,11 @@ public sealed record DiscoveredCluster(
 
     public IReadOnlyList<string> EtcdEndpoints { get; init; } = [];
 
+    /// <summary>Null unless k3s keeps its keys in SQLite.</summary>
+    public SqliteDatastore? Sqlite { get; init; }
+
+    public bool IsProvisionedByRancher { get; init; }
+
     /// <summary>Paths on the control planes.</summary>
     public IReadOnlyList<string> KeyMaterial { get; init; } = [];
 
@@ -32,3 +37,5 @@ public sealed record DiscoveredCluster(
 
     internal ClientCredentials? EtcdCredentials { get; init; }
 }
+
+public sealed record SqliteDatastore(string Path, string Server);

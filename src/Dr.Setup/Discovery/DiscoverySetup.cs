@@ -7,7 +7,9 @@ using Dr.Infrastructure.Files;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.LiveCluster.Nodes;
+using Dr.Modules.Checks;
 using Dr.Modules.Sources;
+using Dr.Modules.Topology;
 using Dr.Pipelines.Age;
 using Dr.Recovery;
 using Dr.Runs;
@@ -74,13 +76,14 @@ public sealed class DiscoverySetup(
         DrConfiguration.Parse(text, file, environment.Variable);
         await confirm(cluster);
         OnDisk(MakeFolders);
-        var account = await ExportAccount.CreateAsync(api, cancellationToken);
-        OnDisk(() => WriteKeys(cluster, recovery, prover, account));
+        var account = await ExportAccount.CreateAsync(api, PathOf("keys"), cancellationToken);
+        OnDisk(() => WriteKeys(cluster, recovery, prover, account.Kubeconfig));
         NewFile.Write(file, text);
         var configuration = DrConfiguration.Read(file, environment.Variable);
         var unrecorded = new RescueKitWriter(configuration, environment).Write(PathOf(RescueKit.Name), [recovery]);
         var (programs, gaps) = await FetchToolsAsync(configuration, cluster, progress, cancellationToken);
-        gaps.AddRange(unrecorded is null ? [] : [unrecorded]);
+        var refused = await TryEtcdAsync(configuration, cancellationToken);
+        gaps.AddRange(new[] { unrecorded, account.Note, refused }.OfType<string>());
         var databases = await ListDatabasesAsync(configuration, gaps, progress, cancellationToken);
         gaps.AddRange(
             service is null
@@ -106,7 +109,23 @@ public sealed class DiscoverySetup(
             Kit = PathOf(RescueKit.Name),
             Programs = programs,
             Databases = databases,
+            Works = refused is null,
         };
+    }
+
+    /// <returns>Why the new login does not work; null if it does.</returns>
+    private async Task<string?> TryEtcdAsync(DrConfiguration configuration, CancellationToken cancellationToken)
+    {
+        var (cluster, quiet) = (configuration.Clusters[0], new Progress<RunEvent>());
+        var list = new CheckList(quiet);
+        foreach (var source in cluster.Sources.Where(source => source.Name == RestoreParts.Etcd))
+        {
+            await source.CheckAsync(configuration.ContextOf(cluster, [], environment, quiet), list, cancellationToken);
+        }
+
+        return list.Report.Items.FirstOrDefault(item => !item.Passed) is { } failed
+            ? $"A working login to etcd: {failed.Text}; {failed.Hint}."
+            : null;
     }
 
     private static async Task<List<IReadOnlyList<string>>> ListMachinesAsync(
@@ -248,26 +267,4 @@ public sealed class DiscoverySetup(
     }
 
     private string PathOf(string relative) => Path.Combine(Path.GetDirectoryName(file)!, relative);
-}
-
-/// <summary>The result of <c>init --discover</c>. It holds no secret.</summary>
-/// <param name="Created">Objects in the cluster.</param>
-/// <param name="MoveToSafe">The file with the identity that must leave this machine.</param>
-/// <param name="CopyToSafe">Other files that a restore needs.</param>
-public sealed record SetupReport(
-    string File,
-    ClusterName Cluster,
-    DiscoveredCluster Discovered,
-    IReadOnlyList<string> Created,
-    string MoveToSafe,
-    IReadOnlyList<string> CopyToSafe
-)
-{
-    /// <summary>The rescue kit, which has all of these files.</summary>
-    public required string Kit { get; init; }
-
-    public IReadOnlyList<RequiredProgram> Programs { get; init; } = [];
-
-    /// <summary>The databases on volumes and how they will be copied, one line each.</summary>
-    public IReadOnlyList<string> Databases { get; init; } = [];
 }

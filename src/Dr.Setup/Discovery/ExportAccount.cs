@@ -1,5 +1,4 @@
-using System.Text;
-using Dr.Application.Configuration;
+using System.Text.Json.Nodes;
 using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Json;
@@ -25,8 +24,14 @@ internal static class ExportAccount
         $"ClusterRole and ClusterRoleBinding {ExportRole.Name}: get and list, without Secrets",
     ];
 
-    /// <returns>The text of a kubeconfig for the account.</returns>
-    public static async Task<string> CreateAsync(ApiClient api, CancellationToken cancellationToken)
+    /// <param name="scratch">A private folder.</param>
+    /// <returns>A kubeconfig with which the account has logged in.</returns>
+    /// <exception cref="DrException">It cannot log in from this machine.</exception>
+    public static async Task<AccountLogin> CreateAsync(
+        ApiClient api,
+        string scratch,
+        CancellationToken cancellationToken
+    )
     {
         var plan = await TypePlan.DiscoverAsync(api, cancellationToken);
         foreach (var document in ExportRole.Documents(plan.Types.UnionBy(ClusterStorage.Types, type => type.Name)))
@@ -58,59 +63,25 @@ internal static class ExportAccount
             Type = "kubernetes.io/service-account-token",
         };
         await api.ApplyAsync(s_token, DrJson.ToBytes(secret), cancellationToken);
-        using var login = await ApiLogin.ReadAsync(api.Options, api.Clock, cancellationToken);
-        return Kubeconfig(login, await AwaitTokenAsync(api, cancellationToken));
-    }
-
-    private static async Task<string> AwaitTokenAsync(ApiClient api, CancellationToken cancellationToken)
-    {
-        var token = await new Poll(api.Clock, TimeSpan.FromMinutes(1), TimeSpan.FromMilliseconds(500)).UntilAsync(
-            async () => (await api.FindAsync(s_token, cancellationToken)).TextAt("data", "token"),
-            found => found is not null,
+        return await new AccountLogins(api, scratch).FindAsync(
+            await AwaitTokenAsync(api, cancellationToken),
             cancellationToken
         );
-        return token is not null
-            ? Encoding.UTF8.GetString(Convert.FromBase64String(token))
+    }
+
+    private static async Task<JsonNode> AwaitTokenAsync(ApiClient api, CancellationToken cancellationToken)
+    {
+        var secret = await new Poll(api.Clock, TimeSpan.FromMinutes(1), TimeSpan.FromMilliseconds(500)).UntilAsync(
+            () => api.FindAsync(s_token, cancellationToken),
+            found => found.TextAt("data", "token") is not null,
+            cancellationToken
+        );
+        return secret.TextAt("data", "token") is not null
+            ? secret.At("data")!
             : throw new DrException(
                 ErrorCode.Failed,
                 $"the cluster put no token into the Secret {s_token.Namespace}/{s_token.Name}",
                 "check that kube-controller-manager runs, then run this command again"
             );
-    }
-
-    private static string Kubeconfig(ApiLogin login, string token)
-    {
-        var authority = login.Authorities is { } trusted
-            ? Convert.ToBase64String(Encoding.ASCII.GetBytes(trusted.ExportCertificatePems()))
-            : null;
-        (string Key, string? Value)[] settings =
-        [
-            ("server", login.Server.AbsoluteUri.TrimEnd('/')),
-            ("certificate-authority-data", authority),
-            ("tls-server-name", login.ServerName),
-            ("proxy-url", login.Proxy?.AbsoluteUri),
-            ("insecure-skip-tls-verify", login.TrustsAnybody ? "true" : null),
-        ];
-        return $$"""
-            apiVersion: v1
-            kind: Config
-            current-context: dr
-            contexts:
-              - {name: dr, context: {cluster: dr, user: {{ExportRole.Name}} } }
-            clusters:
-              - name: dr
-                cluster:
-            {{string.Join(
-                '\n',
-                settings.Where(setting => setting.Value is not null).Select(setting =>
-                    $"      {setting.Key}: {YamlQuoting.Text(setting.Value!)}"
-                )
-            )}}
-            users:
-              - name: {{ExportRole.Name}}
-                user:
-                  token: {{token}}
-
-            """;
     }
 }

@@ -63,7 +63,7 @@ internal sealed class PackagedService(string file, StoreChoice store, SshAccess 
     /// <returns>What the user still has to do, one sentence each.</returns>
     public async Task<List<string>> InstallAsync(
         ClusterName cluster,
-        IEnumerable<IReadOnlyList<string>> machines,
+        IReadOnlyList<IReadOnlyList<string>> machines,
         CancellationToken cancellationToken
     )
     {
@@ -87,6 +87,7 @@ internal sealed class PackagedService(string file, StoreChoice store, SshAccess 
             [file, DropIn, SshFolder, store.Directory ?? "", $"{cluster}"],
             cancellationToken
         );
+        gaps.AddRange(await TryLoginsAsync(gaps.Count == 0 ? machines : [], cancellationToken));
         gaps.AddRange(
             store.Directory is null
                 ?
@@ -96,6 +97,31 @@ internal sealed class PackagedService(string file, StoreChoice store, SshAccess 
                 : []
         );
         return [.. gaps.Distinct()];
+    }
+
+    private async Task<List<string>> TryLoginsAsync(
+        IReadOnlyList<IReadOnlyList<string>> machines,
+        CancellationToken cancellationToken
+    )
+    {
+        const string Script = $$"""
+            user=$1; shift
+            for address; do env -i PATH="$PATH" setpriv --reuid {{User}} --regid {{User}} --clear-groups \
+              ssh -n -o BatchMode=yes -o ConnectTimeout=10 ${user:+-l "$user"} -- "$address" true && exit; done
+            """;
+        var gaps = new List<string>();
+        foreach (var addresses in machines)
+        {
+            if (
+                await _host.RunAsync(HostCommand.Shell(Script, [ssh.User ?? "", .. addresses]), cancellationToken) is
+                { Succeeded: false } result
+            )
+            {
+                gaps.Add($"The service's login on {addresses[0]}: its new key does not work: {result.LastLine}.");
+            }
+        }
+
+        return gaps;
     }
 
     private string Unit() =>
@@ -149,7 +175,7 @@ internal sealed class PackagedService(string file, StoreChoice store, SshAccess 
 
     /// <returns>What is left for the user to do.</returns>
     private async Task<List<string>> SetUpLoginsAsync(
-        IEnumerable<IReadOnlyList<string>> machines,
+        IReadOnlyList<IReadOnlyList<string>> machines,
         CancellationToken cancellationToken
     )
     {

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Dr.Distributions.Model;
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
 using Dr.Manifests;
@@ -10,7 +11,7 @@ using Dr.Sources.Kubeadm.Model;
 
 namespace Dr.Setup.Inventories;
 
-/// <summary>Writes the inventory for a kubeadm or etcd cluster from a point and the addresses of the new machines.</summary>
+/// <summary>Writes the inventory for a Kubernetes or etcd cluster from a point and the addresses of the new machines.</summary>
 /// <param name="ssh">The user and sudo for all machines.</param>
 public sealed class InventoryGenerator(SshAccess ssh, TimeProvider clock)
 {
@@ -26,11 +27,25 @@ public sealed class InventoryGenerator(SshAccess ssh, TimeProvider clock)
         CancellationToken cancellationToken
     )
     {
+        if (point.Sources.Contains(RestoreParts.Distribution))
+        {
+            var captured = await DistributionCluster.OpenAsync(new(point, reader), cancellationToken);
+            return captured.FindUnsupported() is { } refusal
+                ? throw refusal
+                : DistributionInventoryText.Of(
+                    point,
+                    captured,
+                    await IdentifyAsync(controlPlanes, workers, cancellationToken),
+                    await IdentifyAsync([], etcd, cancellationToken),
+                    ssh
+                );
+        }
+
         if (!point.Sources.Contains(RestoreParts.Kubeadm))
         {
             throw new DrException(
                 ErrorCode.Usage,
-                $"point {point.Id} holds no kubeadm control plane",
+                $"point {point.Id} holds no control plane of kubeadm, RKE2 or k3s",
                 "name the machines of its etcd members with --etcd, or write the inventory by hand: docs/reference/inventory.md"
             );
         }

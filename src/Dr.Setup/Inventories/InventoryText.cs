@@ -93,26 +93,37 @@ internal static class InventoryText
         IReadOnlyList<NewMachine> machines
     )
     {
-        var (free, matched) = (nodes.ToList(), machines.ToArray());
         Func<NewMachine, (string Name, string? Address, bool IsControlPlane), bool>[] rules =
         [
             (machine, node) => machine.Name == node.Name,
             (machine, node) => machine.Address == node.Address && machine.IsControlPlane == node.IsControlPlane,
             (machine, node) => machine.IsControlPlane == node.IsControlPlane,
         ];
+        return Match(nodes, machines, node => node.Name, rules);
+    }
+
+    /// <summary>Applies each rule in turn to the machines and nodes that are still unmatched.</summary>
+    internal static List<NewMachine> Match<TNode>(
+        IReadOnlyList<TNode> nodes,
+        IReadOnlyList<NewMachine> machines,
+        Func<TNode, string> nameOf,
+        IReadOnlyList<Func<NewMachine, TNode, bool>> rules
+    )
+    {
+        var (free, matched) = (nodes.ToList(), machines.ToArray());
         foreach (var rule in rules)
         {
             foreach (var (index, machine) in matched.Index().Where(entry => entry.Item.Replaces is null))
             {
-                if (free.Find(node => rule(machine, node)) is { Name: not null } found)
+                if (free.FindIndex(node => rule(machine, node)) is >= 0 and var found)
                 {
-                    free.Remove(found);
-                    matched[index] = machine with { Replaces = found.Name };
+                    matched[index] = machine with { Replaces = nameOf(free[found]) };
+                    free.RemoveAt(found);
                 }
             }
         }
 
-        return matched;
+        return [.. matched];
     }
 
     /// <summary>The captured endpoint, unless it was the address of a machine that is no longer a control plane.</summary>
@@ -133,7 +144,7 @@ internal static class InventoryText
             : old;
     }
 
-    private static string Volumes(RecoveryPoint point, IEnumerable<NewMachine> renamed) =>
+    internal static string Volumes(RecoveryPoint point, IEnumerable<NewMachine> renamed) =>
         point.Sources.Concat(point.Missing).Contains(VolumesFacts.Source)
             ? $$"""
                 volumes:
@@ -219,7 +230,7 @@ internal static class InventoryText
         }
     }
 
-    private static IEnumerable<string> DataNotes(RecoveryPoint point, IReadOnlyList<NewMachine> machines)
+    internal static IEnumerable<string> DataNotes(RecoveryPoint point, IReadOnlyList<NewMachine> machines)
     {
         foreach (var description in MountedClasses(point))
         {

@@ -2,6 +2,8 @@ using System.IO.Compression;
 using System.Security.Cryptography;
 using Dr.Application.Configuration;
 using Dr.Application.Tools;
+using Dr.Distributions.Capture;
+using Dr.Distributions.Model;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
@@ -36,10 +38,17 @@ public sealed class ToolsFetch(DrConfiguration configuration, ClusterOptions clu
     {
         using var key = new ConfiguredKeys(configuration, environment.Variable).ReadSigningKey();
         await StoredTools.UpdateAsync(configuration, cluster, environment, cancellationToken);
+        // Its one program has both servers inside.
+        if (cluster.Source<DistributionOptions>()?.Distribution == Distribution.K3s)
+        {
+            return [];
+        }
+
         var (folder, etcd) = (new ToolFolder(cluster.Proof), cluster.Source<EtcdOptions>());
         List<SshAccess> planes =
         [
             .. cluster.Source<KubeadmOptions>()?.ControlPlanes ?? [],
+            .. cluster.Source<DistributionOptions>()?.Servers ?? [],
             .. cluster.Sources.SelectMany(source => source.HostLogins).Select(login => login.Ssh),
         ];
         var members = etcd is { Ssh: { } ssh }
@@ -167,7 +176,7 @@ public sealed class ToolsFetch(DrConfiguration configuration, ClusterOptions clu
                             : $"no process of that name runs on {string.Join(", ", machines.Select(access => access.Address))}"
                     ),
                 first?.Hint
-                    ?? $"Dr must log in as root or with sudo, through `kubeadm`, `etcd.ssh` or `keys.hosts`; or install the cluster's version of {server} on this machine"
+                    ?? $"Dr must log in as root or with sudo, through `kubeadm`, `distribution`, `etcd.ssh` or `keys.hosts`; or install the cluster's version of {server} on this machine"
             )
         );
         return [];

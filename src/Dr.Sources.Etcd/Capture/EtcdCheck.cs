@@ -39,8 +39,9 @@ internal sealed class EtcdCheck(SourceContext context, CheckList list)
                 )
             ).Findings,
             .. EtcdOptions.Identity.Compare(context.Cluster, here, context.Newest),
-            .. !context.Sources.Any(source => source is RestoreParts.Keys or RestoreParts.Kubeadm)
-            && (await KeysAsync(UnprotectedKeys.Trace)).Contains(UnprotectedKeys.Trace)
+            .. !context.Sources.Any(source =>
+                source is RestoreParts.Keys or RestoreParts.Kubeadm or RestoreParts.Distribution
+            ) && (await KeysAsync(UnprotectedKeys.Trace)).Contains(UnprotectedKeys.Trace)
                 ? [UnprotectedKeys.Finding]
                 : Array.Empty<Finding>(),
         ]);

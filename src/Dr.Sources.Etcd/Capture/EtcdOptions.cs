@@ -37,11 +37,11 @@ public sealed record EtcdOptions(EtcdConnectionOptions Connection, EtcdCaptureOp
     /// <summary>The login for the members' machines, without an address; null if there is none.</summary>
     public SshAccess? Ssh { get; init; }
 
-    // The kubeadm source captures the manifests of its members.
+    // These sources capture how their members run.
     internal MemberLogins Logins(SourceContext context) =>
         new(
             Ssh,
-            context.Sources.Contains(RestoreParts.Kubeadm)
+            context.Sources.Any(source => source is RestoreParts.Kubeadm or RestoreParts.Distribution)
                 ? []
                 : [.. context.Configured.SelectMany(source => source.HostLogins)]
         );

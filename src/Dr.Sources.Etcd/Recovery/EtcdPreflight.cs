@@ -36,7 +36,7 @@ internal sealed class EtcdPreflight(HostSet hosts, RestoreSetup setup, RestoreSo
         );
         var findings = machines
             .Findings.Concat(surveys.SelectMany(survey => survey.Failures))
-            .Concat(PreflightRules.Evaluate(inventory, source, surveys, setup.Kind.StopsOldCluster));
+            .Concat(PreflightRules.Evaluate(inventory, source, surveys, setup.Kind));
         if (source is not null)
         {
             findings = findings

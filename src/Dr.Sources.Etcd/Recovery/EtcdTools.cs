@@ -8,6 +8,9 @@ namespace Dr.Sources.Etcd.Recovery;
 /// <summary>Finds the stock etcd tools on a host and detects their capabilities.</summary>
 internal static class EtcdTools
 {
+    private const string Hint =
+        "install etcd with etcdutl (before 3.5: etcdctl) there, or set etcd.binaries in the inventory; for a kubeadm cluster, write the inventory with `dr-restore inventory`";
+
     private const string Script = """
         find() { if [ -n "$1" ]; then [ -x "$1/$2" ] && echo "$1/$2"; else command -v "$2"; fi; }
         server=$(find "$1" etcd) || { echo "there is no etcd in ${1:-PATH}" >&2; exit 1; }
@@ -44,7 +47,8 @@ internal static class EtcdTools
     public static async Task<EtcdToolFacts> ProbeAsync(
         IHost host,
         string? binaries,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        string hint = Hint
     )
     {
         var result = await host.RunAsync(HostCommand.Shell(Script, binaries ?? ""), cancellationToken);
@@ -52,14 +56,11 @@ internal static class EtcdTools
             result.Succeeded
             && result.Output.Split('\n') is [{ Length: > 0 } version, var server, var restorer, var bump, ..]
                 ? new EtcdToolFacts(version.Trim(), server, restorer, bump.Trim() != "0")
-                : throw new HostException(
-                    $"cannot use the etcd tools of {host.Name}: {result.LastLine}",
-                    "install etcd with etcdutl (before 3.5: etcdctl) there, or set etcd.binaries in the inventory; for a kubeadm cluster, write the inventory with `dr-restore inventory`"
-                );
+                : throw new HostException($"cannot use the etcd tools of {host.Name}: {result.LastLine}", hint);
         return tools.LacksEtcdutl()
             ? throw new HostException(
                 $"cannot use the etcd tools of {host.Name}: etcdctl of {tools.Version} cannot restore a snapshot, and etcdutl is missing",
-                "install etcdutl beside etcd there, or set etcd.binaries in the inventory"
+                hint
             )
             : tools;
     }

@@ -20,10 +20,12 @@ internal static class PreflightRules
         Inventory inventory,
         EtcdSourceFacts? source,
         IReadOnlyList<HostSurvey> surveys,
-        bool inPlace
+        RestoreKind kind
     ) =>
         surveys
-            .SelectMany(survey => Host(inventory, survey, source, inPlace))
+            .SelectMany(survey =>
+                Host(inventory, survey, kind.StopsOldCluster).Concat(Versions(survey, source, kind.IsSandboxed))
+            )
             .Concat(
                 surveys
                     .Where(survey => survey.Facts is not null)
@@ -32,12 +34,7 @@ internal static class PreflightRules
             )
             .Concat(source is null ? [] : Source(inventory, source));
 
-    private static IEnumerable<Finding> Host(
-        Inventory inventory,
-        HostSurvey survey,
-        EtcdSourceFacts? source,
-        bool inPlace
-    ) =>
+    private static IEnumerable<Finding> Host(Inventory inventory, HostSurvey survey, bool inPlace) =>
         [
             .. Data(
                 survey.Member.Host,
@@ -55,7 +52,6 @@ internal static class PreflightRules
                 survey.HasWal,
                 inPlace
             ),
-            .. Versions(survey, source),
             .. SecondUnit(inventory, survey),
             .. PortRules.Check(inventory, survey, inPlace),
         ];
@@ -99,7 +95,7 @@ internal static class PreflightRules
         }
     }
 
-    private static IEnumerable<Finding> Versions(HostSurvey survey, EtcdSourceFacts? source)
+    private static IEnumerable<Finding> Versions(HostSurvey survey, EtcdSourceFacts? source, bool isSandbox)
     {
         var name = survey.Member.Host;
         if (survey.Tools is { } old && Version.TryParse(old.Version, out var there) && there < s_oldest)
@@ -116,6 +112,7 @@ internal static class PreflightRules
             source?.ServerVersion is { } version
             && survey.Tools is { } tools
             && (!tools.Suits(version) || tools.IsTooOldFor(version))
+            && !(isSandbox && tools.CanProveNewer(version))
         )
         {
             yield return new Finding(
@@ -125,7 +122,7 @@ internal static class PreflightRules
                 tools.Suits(version)
                     ? $"etcd {tools.Version} on {name} is older than the source's {version}, and a snapshot cannot be downgraded"
                     : $"etcd {tools.Version} on {name} is more than one minor version from the source's {version}",
-                $"install etcd {version} there"
+                isSandbox ? SandboxMembers.Hint : $"install etcd {version} there"
             );
         }
     }

@@ -21,15 +21,9 @@ internal static class UnmountedDisk
             inventory.Host(member.Host).Kind == HostEntry.OverSsh ? [member.DataDirectory, member.WalDirectory] : [];
         foreach (var directory in directories.OfType<string>())
         {
-            if (await InactiveMount.FindAsync(host, directory, cancellationToken) is { } mount)
+            if (await InactiveMount.CheckAsync(host, directory, cancellationToken) is { } finding)
             {
-                return new Finding(
-                    Severity.Critical,
-                    Codes.Host.DiskNotMounted,
-                    host.Name,
-                    $"{mount} is not mounted on {host.Name}, and would hide the restored files in {directory} once it is",
-                    $"run `mount {mount}` there; if that disk is gone, remove its line in /etc/fstab or its mount unit, and run `systemctl daemon-reload`"
-                );
+                return finding;
             }
         }
 

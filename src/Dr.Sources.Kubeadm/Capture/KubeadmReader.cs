@@ -90,11 +90,7 @@ public sealed class KubeadmReader(TimeProvider clock, IRandomSource random)
                 node => ClusterNode.Of(node).WithoutTopology(drivers),
                 cancellationToken
             ),
-            [
-                .. (await Workload.ListAsync(api, cancellationToken))
-                    .Where(workload => workload.Desired > 0 && workload.Ready >= workload.Desired)
-                    .Select(workload => workload.Name),
-            ]
+            await Workload.ListReadyAsync(api, cancellationToken)
         )
         {
             EtcdEndpoints = etcd is null ? files.ApiServer.Flag("etcd-servers")?.Split(',') ?? [] : [],

@@ -23,7 +23,7 @@ internal sealed class NodeReader(IHost host)
         CancellationToken cancellationToken
     )
     {
-        var manifests = new ControlPlaneFiles(await RemoteFiles.ReadManifestsAsync(host, cancellationToken));
+        var manifests = new ControlPlaneFiles(await ReadManifestsAsync(cancellationToken));
         manifests.Component(StaticPod.ControllerManager);
         manifests.Component(StaticPod.Scheduler);
         var others = await RemoteFiles.ReadAsync(host, manifests.Wanted, cancellationToken);
@@ -67,7 +67,7 @@ internal sealed class NodeReader(IHost host)
             return new NodeReading(node with { Kubelet = kubelet }, [.. own], names);
         }
 
-        var manifests = await RemoteFiles.ReadManifestsAsync(host, cancellationToken);
+        var manifests = await ReadManifestsAsync(cancellationToken);
         var mounted = await RemoteFiles.ReadAsync(
             host,
             [.. StaticPod.In(manifests).SelectMany(ConfigurationPaths.VolumesOf)],
@@ -80,6 +80,14 @@ internal sealed class NodeReader(IHost host)
             .Where(file => !ConfigurationPaths.IsKubeconfig(file.Path) && file.Path != kubelet.ClientAuthority());
         return new NodeReading(node with { Kubelet = kubelet }, [.. files], []);
     }
+
+    // The kubelet ignores hidden files too.
+    private async Task<IReadOnlyList<BundleFile>> ReadManifestsAsync(CancellationToken cancellationToken) =>
+        [
+            .. (await RemoteFiles.ReadAsync(host, [StaticPod.Folder], cancellationToken)).Where(file =>
+                !Path.GetFileName(file.Path).StartsWith('.')
+            ),
+        ];
 
     private async Task<KubeletSettings> ReadKubeletAsync(CancellationToken cancellationToken)
     {
@@ -104,9 +112,9 @@ internal sealed class NodeReader(IHost host)
         CancellationToken cancellationToken
     )
     {
-        var paths = ConfigurationPaths
+        var paths = NamedPaths
             .In($"{kubelet.Configuration} {string.Join(' ', kubelet.PortableFlags().Select(flag => $"={flag.Value}"))}")
-            .Where(ConfigurationPaths.IsConfiguration);
+            .Where(NamedPaths.IsConfiguration);
         return
         [
             .. await RemoteFiles.ReadSmallAsync(host, [.. paths], cancellationToken),

@@ -7,21 +7,6 @@ namespace Dr.Sources.Kubeadm.Model;
 /// <summary>Decides which paths of a node hold the configuration of its static pods and its kubelet. Pure.</summary>
 internal static partial class ConfigurationPaths
 {
-    // Elsewhere, volumes hold logs, sockets or data.
-    private static readonly string[] s_configuration = ["/etc", "/opt", "/srv"];
-
-    // These belong to the operating system of the new machine.
-    private static readonly string[] s_system =
-    [
-        "/etc/ssl",
-        "/etc/pki",
-        "/etc/ca-certificates",
-        "/etc/localtime",
-        "/etc/timezone",
-        "/etc/hosts",
-        "/etc/resolv.conf",
-    ];
-
     private static readonly string[] s_kubeconfigs =
     [
         "admin",
@@ -34,10 +19,6 @@ internal static partial class ConfigurationPaths
 
     /// <summary>Whether it is a kubeconfig that kubeadm creates for each machine.</summary>
     public static bool IsKubeconfig(string path) => s_kubeconfigs.Any(name => path == $"/etc/kubernetes/{name}.conf");
-
-    public static bool IsConfiguration(string path) =>
-        s_configuration.Any(folder => StaticPod.IsWithin(path, folder) && path != folder)
-        && !s_system.Any(folder => StaticPod.IsWithin(path, folder));
 
     /// <summary>The host paths of the files that the pod's flags name.</summary>
     public static IEnumerable<string> NamedByFlags(StaticPod pod) =>
@@ -52,7 +33,7 @@ internal static partial class ConfigurationPaths
         from volume in pod.Volumes
         let path = volume.HostPath
         where
-            IsConfiguration(path)
+            NamedPaths.IsConfiguration(path)
             && !StaticPod.IsWithin(StaticPod.Folder, path)
             && !pod.Flags.Any(flag => IsOutput(flag) && StaticPod.IsWithin(flag.Value, volume.MountPath))
         select path;
@@ -72,7 +53,9 @@ internal static partial class ConfigurationPaths
             var relative = RelativeReference()
                 .Matches(text)
                 .Select(match => Path.GetFullPath(match.Groups["path"].Value, Path.GetDirectoryName(path)!));
-            foreach (var named in In(text).Select(pod.OnHost).OfType<string>().Concat(relative).Where(found.Add))
+            foreach (
+                var named in NamedPaths.In(text).Select(pod.OnHost).OfType<string>().Concat(relative).Where(found.Add)
+            )
             {
                 pending.Enqueue(named);
             }
@@ -81,14 +64,7 @@ internal static partial class ConfigurationPaths
         return found;
     }
 
-    /// <summary>The absolute paths that are values in a configuration text.</summary>
-    public static IEnumerable<string> In(string text) =>
-        AbsoluteReference().Matches(text).Select(match => Path.GetFullPath(match.Groups["path"].Value));
-
     private static bool IsOutput(Flag flag) => flag.Name.Split('-').Any(word => word is "log" or "dir");
-
-    [GeneratedRegex("""[:=] *["']?(?<path>/[\w.@+-][\w./@+-]*)""")]
-    private static partial Regex AbsoluteReference();
 
     // The API server resolves these keys of an AdmissionConfiguration and of a kubeconfig against the folder of the file.
     [GeneratedRegex(

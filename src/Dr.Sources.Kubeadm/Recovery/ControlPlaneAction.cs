@@ -1,5 +1,6 @@
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
+using Dr.LiveCluster.Nodes;
 using Dr.Recovery.Running;
 using Dr.Sources.Kubeadm.Planning;
 
@@ -42,7 +43,7 @@ internal sealed class ControlPlaneAction(KubeadmSession session) : IStepAction
         try
         {
             // why not on a machine that was a node before: it still has its own
-            var kept = await new FilePlacement(session, context).AddAsync(
+            var kept = await new FilePlacement(session.Hosts, context).AddAsync(
                 JoinedHosts.Include(context, entry.Name) ? [] : session.Configuration.NodeOf(entry).StaticPods,
                 cancellationToken
             );

@@ -224,7 +224,7 @@ internal sealed class JoinNodeAction(KubeadmSession session) : IStepAction
 
         var (node, placement, files) = (
             session.Configuration.NodeOf(entry),
-            new FilePlacement(session, context),
+            new FilePlacement(session.Hosts, context),
             session.Material.Files
         );
         await new HostFiles(session.Hosts[entry.Name]).RemoveAsync(

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Json;
+using Dr.LiveCluster.Nodes;
 using Dr.Recovery;
 using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Kubeadm.Planning;

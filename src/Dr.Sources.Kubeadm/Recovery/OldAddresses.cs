@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Dr.Findings;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.LiveCluster.Nodes;
 using Dr.LiveCluster.Workloads;
 using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Kubeadm.Planning;

@@ -1,6 +1,7 @@
 using System.Text;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KeyMaterial;
+using Dr.LiveCluster.Nodes;
 using Dr.Recovery.Running;
 using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Kubeadm.Planning;
@@ -40,7 +41,10 @@ internal sealed class PrepareAction(KubeadmSession session) : IStepAction
             KubeadmSession.FolderOn(entry),
             session.Configuration.NodeOf(entry)
         );
-        var (wasJoined, placement) = (JoinedHosts.Include(context, entry.Name), new FilePlacement(session, context));
+        var (wasJoined, placement) = (
+            JoinedHosts.Include(context, entry.Name),
+            new FilePlacement(session.Hosts, context)
+        );
         var files = node
             .Files.Where(file => !StaticPod.IsWithin(file.Path, StaticPod.Folder))
             .ToLookup(file => Replaces(node, file, wasJoined));

@@ -1,6 +1,7 @@
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.LiveCluster.Rebuild;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Kubeadm.Planning;
@@ -23,6 +24,14 @@ internal sealed class RebuiltCluster(KubeadmSession session) : IRebuiltCluster
         session.Material.Cluster.ClusterConfiguration.TextAt("networking", "dnsDomain") ?? "cluster.local";
 
     public string BootstrapGroup => JoinNodeAction.BootstrapGroup;
+
+    public NodeAdvice Advice { get; } =
+        new(
+            RestoreParts.Kubeadm,
+            "read `journalctl -u kubelet`",
+            "set the new endpoint in its /etc/kubernetes/kubelet.conf and restart the kubelet",
+            "run `kubeadm reset` there"
+        );
 
     public IHost ControlPlane(StepContext context) =>
         Hosts[context.Facts<ReadyApiServers>(KubeadmSteps.ApiServers).Hosts[0]];

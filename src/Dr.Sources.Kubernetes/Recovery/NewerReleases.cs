@@ -17,12 +17,10 @@ internal sealed class NewerReleases(ApiClient client)
             .ToList();
         foreach (var records in current.GroupBy(secret => secret.Name.Namespace!, secret => secret.Content))
         {
-            var live = await new ObjectList(
-                client,
-                ApiTypes.Secrets,
-                records.Key,
-                SecretCheck.ListOfMetadataAlone
-            ).SelectAsync(secret => secret, cancellationToken);
+            var live = await new ObjectList(client, ApiTypes.Secrets, records.Key, ApiRequest.MetadataList).SelectAsync(
+                secret => secret,
+                cancellationToken
+            );
             foreach (var record in records)
             {
                 var release = HelmRecord.Of(record)!.Release;

@@ -8,8 +8,6 @@ namespace Dr.Sources.Kubernetes.Recovery;
 /// <summary>Reports missing Secrets and the objects that need them. Requests only metadata, never values.</summary>
 internal sealed class SecretCheck(ApiClient client, ObjectsInventory inventory)
 {
-    public const string ListOfMetadataAlone = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
-
     private const string MetadataAlone = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1";
 
     // A list costs the server about as much as this many single requests.
@@ -43,7 +41,7 @@ internal sealed class SecretCheck(ApiClient client, ObjectsInventory inventory)
     {
         try
         {
-            var list = new ObjectList(client, ApiTypes.Secrets, accept: ListOfMetadataAlone);
+            var list = new ObjectList(client, ApiTypes.Secrets, accept: ApiRequest.MetadataList);
             var names = await list.SelectAsync(
                 secret => ((string?)secret["metadata"]?["namespace"] ?? "", (string?)secret["metadata"]?["name"] ?? ""),
                 cancellationToken

@@ -50,22 +50,20 @@ public static class RequiredPorts
         new(10250, Tcp, "the kubelet", [Master, Worker], [Master]) { Owners = ["kubelet"], IsVital = false },
     ];
 
+    // k3s serves everything from one process, whose name differs between its versions.
+    private static readonly IReadOnlyList<RequiredPort> s_ofDistribution =
+    [
+        .. s_ofKubeadm.Select(port => port with { Owners = [.. port.Owners, "k3s", "k3s-server", "k3s-agent"] }),
+        new(2379, Tcp, "etcd's clients", [RoleNames.Etcd], [RoleNames.Etcd, Master]) { Owners = ["etcd"] },
+        new(2380, Tcp, "etcd's peers", [RoleNames.Etcd], [RoleNames.Etcd]) { Owners = ["etcd"] },
+    ];
+
     /// <summary>What this host has to serve, and from which address.</summary>
-    public static IReadOnlyList<(RequiredPort Port, string Address)> Of(HostEntry host, Inventory inventory) =>
-        [
-            .. (!inventory.HasSection(RestoreParts.Kubeadm) ? Table : s_ofKubeadm)
-                .Where(port => port.Roles.Intersect(host.Roles).Any())
-                .Select(port => port.Number == Ssh ? port with { Number = host.Ssh?.Port ?? Ssh } : port)
-                .Select(port => (port, host.Address)),
-            .. (inventory.Etcd?.Members ?? [])
-                .Where(member => member.Host == host.Name)
-                .SelectMany(member =>
-                    Member(
-                        member,
-                        !inventory.HasSection(RestoreParts.Kubeadm) ? [RoleNames.Etcd, Master, Worker] : [Master]
-                    )
-                ),
-        ];
+    public static IReadOnlyList<(RequiredPort Port, string Address)> Of(HostEntry host, Inventory inventory) => [.. (
+                inventory.HasSection(RestoreParts.Kubeadm) ? s_ofKubeadm
+                : inventory.HasSection(RestoreParts.Distribution) ? s_ofDistribution
+                : Table
+            ).Where(port => port.Roles.Intersect(host.Roles).Any()).Select(port => port.Number == Ssh ? port with { Number = host.Ssh?.Port ?? Ssh } : port).Select(port => (port, host.Address)), .. (inventory.Etcd?.Members ?? []).Where(member => member.Host == host.Name).SelectMany(member => Member(member, !inventory.HasSection(RestoreParts.Kubeadm) ? [RoleNames.Etcd, Master, Worker] : [Master]))];
 
     private static RequiredPort Between(int number, string purpose) =>
         new(number, Tcp, purpose, [RoleNames.Rancher], [RoleNames.Rancher])

@@ -1,3 +1,4 @@
+using Dr.EndToEnd.Tests.Kit;
 using Dr.Testing;
 using Dr.Testing.Servers;
 
@@ -37,6 +38,28 @@ public sealed class ReleaseFileTests
         await RunAsync(Path.Combine(Lab.Root, "eng", "packages.sh"), "lintian");
 
         Assert.Equal("", await RunAsync("lintian", "--allow-root", "--fail-on", "error,warning", BuiltRelease.Deb));
+    }
+
+    [Fact]
+    public async Task A_point_of_etcd_is_proven_on_a_machine_that_has_only_the_package()
+    {
+        await BuiltRelease.BuildAsync(Cancellation);
+        await using var etcd = await EtcdCluster.StartAsync(new() { Members = 1 }, Cancellation);
+        await etcd.Gateway.PutAsync("/key", "value", Cancellation);
+        await using var stage = Stage.Create(etcd.Endpoints);
+        await RunAsync("dpkg-deb", "--extract", BuiltRelease.Deb, stage.File("root"));
+        stage.Environment["PATH"] = "/usr/bin:/bin";
+        Task<ProgramResult> ServiceAsync(params string[] arguments) =>
+            (stage.Service(arguments) with { Program = stage.File("root/usr/lib/dr/dr-service") }).RunAsync(
+                Cancellation
+            );
+
+        (await ServiceAsync("backup")).AssertExitCode(0);
+        var proof = (await ServiceAsync("prove")).AssertExitCode(0);
+
+        Assert.Contains("on etcd 3.5.16", proof.Output, StringComparison.Ordinal);
+        var programs = (await ServiceAsync("tools", "--json")).AssertExitCode(0).Json["programs"]!.AsArray();
+        Assert.Equal(stage.File("root/usr/lib/dr/etcd/etcdutl"), $"{programs[1]!["path"]}");
     }
 
     private static async Task<string> RunAsync(string program, params string[] arguments) =>

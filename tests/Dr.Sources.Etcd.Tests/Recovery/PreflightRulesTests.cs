@@ -103,6 +103,26 @@ public sealed class PreflightRulesTests
         );
     }
 
+    [Theory]
+    [InlineData("3.5.16", "3.6.5", true)]
+    [InlineData("3.5.16", "3.7.1", true)]
+    [InlineData("3.5.16", "3.8.0", false)]
+    [InlineData("3.6.5", "3.7.1", false)]
+    public void Only_a_sandbox_restores_a_newer_snapshot_and_only_where_the_file_is_compatible(
+        string tools,
+        string source,
+        bool isProven
+    )
+    {
+        var survey = Survey() with { Tools = new(tools, "etcd", "etcdutl", true) };
+        bool IsRefused(RestoreKind kind) =>
+            PreflightRules
+                .Evaluate(s_inventory, s_source with { ServerVersion = source }, [survey], kind)
+                .Any(finding => finding.Code == "etcd.version-apart");
+
+        Assert.Equal((true, !isProven), (IsRefused(RestoreKind.Rebuild), IsRefused(RestoreKind.Proof)));
+    }
+
     private static Inventory InventoryAt(string address) =>
         InventoryFile.Parse(
             $$"""
@@ -122,7 +142,7 @@ public sealed class PreflightRulesTests
 
     private static IEnumerable<string> Refused(HostSurvey survey, Inventory? inventory = null, bool inPlace = false) =>
         PreflightRules
-            .Evaluate(inventory ?? s_inventory, s_source, [survey], inPlace)
+            .Evaluate(inventory ?? s_inventory, s_source, [survey], RestoreKind.Of(inPlace, rehearsal: false))
             .Where(finding => finding.Severity == Severity.Critical)
             .Select(finding => finding.Code);
 }

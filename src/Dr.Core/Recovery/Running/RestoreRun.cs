@@ -46,7 +46,11 @@ public sealed class RestoreRun(IReadOnlyList<IStepAction> actions, TimeProvider 
             {
                 var error = work.Exception?.InnerException;
                 failures.Add(ended.Step, error, cancellationToken.IsCancellationRequested);
-                progress.Report(new RunEvent(ended.Step.Id, RunEventKind.Failed, TextOf(error)));
+                progress.Report(
+                    error is RunPausedException
+                        ? new RunEvent(ended.Step.Id, RunEventKind.Ended, $"paused: {error.Message}")
+                        : new RunEvent(ended.Step.Id, RunEventKind.Failed, TextOf(error))
+                );
             }
         }
 

@@ -26,6 +26,13 @@ internal sealed class RunFailures(RestorePlan plan)
     public Exception ToError(RunState state, bool isReset = false)
     {
         var errors = _all.Select(failure => failure.Error).ToList();
+        if (errors is [RunPausedException pause])
+        {
+            return pause;
+        }
+
+        // The commands of a manual step must wait until the other failures are fixed.
+        errors.RemoveAll(error => error is RunPausedException);
         // A bug is rethrown as it is, because its message alone is not enough.
         if (errors.Find(error => error is not DrException) is { } defect)
         {
@@ -107,6 +114,7 @@ internal sealed class RunFailures(RestorePlan plan)
                 "",
                 error
             ),
+            RunPausedException => error,
             DrException known => Failed(known.Code, step, known, known.Hint),
             IOException or UnauthorizedAccessException => Failed(
                 ErrorCode.Failed,

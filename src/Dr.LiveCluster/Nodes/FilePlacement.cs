@@ -3,13 +3,15 @@ using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Recovery.Running;
 
-namespace Dr.Sources.Kubeadm.Recovery;
+namespace Dr.LiveCluster.Nodes;
 
 /// <summary>Writes files to their captured paths on the host of a step.</summary>
-internal sealed class FilePlacement(KubeadmSession session, StepContext context)
+public sealed class FilePlacement(HostSet hosts, StepContext context)
 {
     // A file with other content is either left alone and printed, or kept beside the new one. The rename leaves no partial file.
     private const string Script = """
+        set -e; folder=$1; shift
+        (umask 077; mkdir -p "$folder"); exec 9<"$folder"; flock 9
         staged=$folder/files; rm -rf "$staged"; mkdir -m 700 "$staged"; trap 'rm -rf "$staged"' EXIT
         base64 -d | tar -C "$staged" -xp
         (cd "$staged"; find . -type f) | while IFS= read -r file; do
@@ -42,7 +44,7 @@ internal sealed class FilePlacement(KubeadmSession session, StepContext context)
                     Codes.Kubeadm.FileKept,
                     context.Step.Host!,
                     $"{path} on {context.Step.Host} differs from the captured file, and was left as it is",
-                    "`dr-restore ls POINT kubeadm` lists the captured files"
+                    $"`dr-restore ls POINT {context.Step.Part}` lists the captured files"
                 )),
         ];
 
@@ -57,11 +59,11 @@ internal sealed class FilePlacement(KubeadmSession session, StepContext context)
             return "";
         }
 
-        var entry = session.Inventory.Host(context.Step.Host!);
-        var command = KubeadmShell.Script(KubeadmSession.FolderOn(entry), Script, $"{context.Plan.Run}", mode) with
+        var entry = context.Plan.Inventory.Host(context.Step.Host!);
+        var command = HostCommand.Syncing(Script, $"{entry.Directory}/.dr", $"{context.Plan.Run}", mode) with
         {
             Input = Convert.ToBase64String(BundleArchive.Write(files)),
         };
-        return await session.Hosts[entry.Name].RequireAsync("write the captured files", command, cancellationToken);
+        return await hosts[entry.Name].RequireAsync("write the captured files", command, cancellationToken);
     }
 }

@@ -1,8 +1,7 @@
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KeyMaterial;
-using Dr.Sources.Kubeadm.Model;
 
-namespace Dr.Sources.Kubeadm.Capture;
+namespace Dr.LiveCluster.Nodes;
 
 /// <summary>Reads small files and folders of a host into memory. Links are followed, and paths that do not exist are skipped.</summary>
 public static class RemoteFiles
@@ -19,19 +18,6 @@ public static class RemoteFiles
     private const string SelectScript = """
         for path in "$@"; do [ ! -f "$path" ] || find -L "$path" -size -1024k; done
         """;
-
-    /// <summary>The manifests of the static pods.</summary>
-    /// <inheritdoc cref="ReadAsync" path="/exception"/>
-    public static async Task<IReadOnlyList<BundleFile>> ReadManifestsAsync(
-        IHost host,
-        CancellationToken cancellationToken
-    ) =>
-        // why: the kubelet ignores hidden files too
-        [
-            .. (await ReadAsync(host, [StaticPod.Folder], cancellationToken)).Where(file =>
-                !Path.GetFileName(file.Path).StartsWith('.')
-            ),
-        ];
 
     /// <summary>Reads those of the paths that are files below 1 MiB. A path that was found in a text may also be a folder or a program.</summary>
     /// <inheritdoc cref="ReadAsync" path="/exception"/>

@@ -1,9 +1,9 @@
 using System.Text.RegularExpressions;
 
-namespace Dr.Sources.Kubeadm.Model;
+namespace Dr.LiveCluster.Nodes;
 
 /// <summary>Finds an address or a host name in a text, but not as part of a longer one.</summary>
-internal static class AddressText
+public static class AddressText
 {
     public static bool Contains(string text, string address) => Pattern(address).IsMatch(text);
 

@@ -1,0 +1,143 @@
+using System.Globalization;
+using Dr.Distributions.Model;
+using Dr.Distributions.Planning;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.KeyMaterial;
+using Dr.Infrastructure.Wording;
+using Dr.LiveCluster.Nodes;
+using Dr.Recovery;
+using Dr.Recovery.Running;
+
+namespace Dr.Distributions.Recovery;
+
+/// <summary>Gives one machine its files, and moves aside what would keep it from joining the restored cluster. Starts nothing.</summary>
+internal sealed class PrepareAction(RebuildSession session) : IStepAction
+{
+    // A server refuses to start with certificates that are newer than its datastore. The content of a folder is moved, because the folder
+    // may be a mount point. A second attempt keeps what the first one has moved.
+    private const string ClearScript = """
+        set -e; server=$1; run=$2; unit=$3; umask 077
+        systemctl disable -q "$unit"
+        for name in db tls cred token agent-token node-token; do
+          path=$server/$name; aside=$path.before-$run
+          [ -e "$path" ] || [ -L "$path" ] || continue
+          if [ -d "$path" ]; then
+            mkdir -p "$aside"; find "$path/" -mindepth 1 -maxdepth 1 ! -name lost+found ! -name snapshots -exec mv --backup=numbered -t "$aside" {} +
+          else mv -T "$path" "$aside"; fi
+        done
+        sync
+        """;
+
+    private const string DatabaseScript = """
+        set -e; umask 077; mkdir -p "$2"
+        cp "$1" "$2/.dr-new"; cmp "$1" "$2/.dr-new"; sync
+        mv -T "$2/.dr-new" "$2/state.db"; sync
+        """;
+
+    private const string ReloadScript = "systemctl daemon-reload && date +%s";
+
+    public string Name => DistributionSteps.Prepare;
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        var (entry, host) = (session.Inventory.Host(context.Step.Host!), session.Hosts[context.Step.Host!]);
+        var (setup, reader) = (session.SetupOf(entry), new NodeReader(host, session.Distribution));
+        if (context.Facts<SurveyedMachines>(DistributionSteps.Preflight).Survivors.Contains(entry.Name))
+        {
+            setup = session.SetupOf(entry, await reader.ReadAsync(setup.Unit, cancellationToken));
+        }
+
+        if (setup.IsServer)
+        {
+            await ClearAsync(host, setup, context.Plan, cancellationToken);
+        }
+
+        var (files, placement) = (setup.Files(), new FilePlacement(session.Hosts, context));
+        await placement.ReplaceAsync(files, cancellationToken);
+        var kept = await placement.AddAsync(setup.NamedFiles(), cancellationToken);
+        await host.RequireAsync("reload the units", HostCommand.Shell(ReloadScript), cancellationToken);
+        var unit = await OverrideUnitAsync(host, setup, placement, cancellationToken);
+        // They could name another server or token.
+        foreach (
+            var other in (await reader.ReadSettingsAsync(setup.Unit, cancellationToken)).ConfigFiles.ExceptBy(
+                files.Select(file => file.Path),
+                file => file.Path
+            )
+        )
+        {
+            await new HostFiles(host).RenameAsync(
+                other.Path,
+                KeyPaths.Aside(other.Path, context.Plan.Run),
+                cancellationToken
+            );
+        }
+
+        var time = await host.RequireAsync("read the clock", HostCommand.Shell(ReloadScript), cancellationToken);
+        return StepOutcome.With(
+            $"{HumanText.Count(files.Count + setup.NamedFiles().Count, "file")}",
+            new PreparedMachine(unit.Command[0], long.Parse(time, CultureInfo.InvariantCulture), setup.LacksPassword),
+            kept
+        );
+    }
+
+    private async Task ClearAsync(IHost host, NodeSetup setup, RestorePlan plan, CancellationToken cancellationToken)
+    {
+        var folder = setup.Settings.ServerFolder;
+        if ((await MachineSurvey.TakeAsync(host, session.Distribution, setup, cancellationToken)).RunsServer)
+        {
+            throw new HostException(
+                $"{session.Cluster.Name} was started on {host.Name}",
+                $"run `{session.Cluster.Name}-killall.sh` there"
+            );
+        }
+
+        await host.RequireAsync(
+            "move the old data aside",
+            HostCommand.Syncing(ClearScript, folder, $"{plan.Run}", setup.Unit),
+            cancellationToken
+        );
+        if (session.Cluster.Datastore == Datastore.Sqlite)
+        {
+            var command = HostCommand.Syncing(DatabaseScript, DistributionSteps.StagedFile(plan), $"{folder}/db");
+            await host.RequireAsync("put the database in place", command, cancellationToken);
+        }
+    }
+
+    // The unit's own arguments would repeat or override the settings, and its variables could name another server.
+    private static async Task<UnitSettings> OverrideUnitAsync(
+        IHost host,
+        NodeSetup setup,
+        FilePlacement placement,
+        CancellationToken cancellationToken
+    )
+    {
+        var unit = UnitSettings.Of(await new InstalledUnit(host, setup.Unit).FindAsync(cancellationToken));
+        var variables = setup.OwnVariables.Intersect(unit.Environment.Keys).ToList();
+        if (unit.Command.Count == 0)
+        {
+            throw new HostException(
+                $"systemd cannot load {setup.Unit} on {host.Name}",
+                $"read `systemctl status {setup.Unit}` there"
+            );
+        }
+
+        if (unit.Arguments().Count + variables.Count > 0)
+        {
+            var text = $"""
+                # Written by dr-restore. The arguments are in {setup.Settings.ConfigFile}.d.
+                [Service]
+                ExecStart=
+                ExecStart={unit.Command[0]} {(setup.IsServer ? "server" : "agent")}
+                UnsetEnvironment={string.Join(' ', setup.OwnVariables)}
+
+                """;
+            await placement.ReplaceAsync(
+                [NodeSettings.NewFile(setup.DropIn, text) with { Mode = (UnixFileMode)0b110_100_100 }],
+                cancellationToken
+            );
+            await host.RequireAsync("reload the units", HostCommand.Shell(ReloadScript), cancellationToken);
+        }
+
+        return unit;
+    }
+}
