@@ -47,6 +47,16 @@ public sealed class StateComparisonTests
     }
 
     [Fact]
+    public void A_copy_that_was_created_after_the_restore_is_not_foreign()
+    {
+        var comparison = new StateComparison(s_snapshot, 5000);
+
+        comparison.Add(ApiTypes.Volumes, [new(null, "moved", "u5", 120, [900, 5001])]);
+
+        Assert.Empty(comparison.Foreign);
+    }
+
+    [Fact]
     public void Only_objects_that_no_controller_deletes_are_missing()
     {
         var comparison = new StateComparison(s_snapshot, 5000);

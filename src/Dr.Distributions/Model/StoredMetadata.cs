@@ -29,7 +29,7 @@ internal sealed record StoredMetadata(string Group, string Kind, string Uid, boo
         }
     }
 
-    /// <summary>When it was created, and when each field manager last wrote it.</summary>
+    /// <summary>When each field manager last wrote it, and last when it was created.</summary>
     public static IEnumerable<long> TimesOf(JsonObject content) =>
         content
             .ListAt("metadata", "managedFields")

@@ -108,13 +108,14 @@ internal sealed class StateComparison(SnapshotKeys snapshot, long restoredAt)
                 : "has a version that the point does not have";
         }
 
-        var known =
-            _uids.Contains(served.Uid) ? _latest
-            : _opaque.Contains(served.Name) ? _latest + UnknownSeconds
-            : 0;
-        return served.Times.Any(time => time > known && time < restoredAt)
-            ? "was written after the point and before this restore"
-            : null;
+        // A new object may be a copy with the field managers of its original, so only its creation counts.
+        var isEarlier =
+            _uids.Contains(served.Uid) ? WasWrittenAfter(_latest)
+            : _opaque.Contains(served.Name) ? WasWrittenAfter(_latest + UnknownSeconds)
+            : served.Created < restoredAt;
+        return isEarlier ? "was written after the point and before this restore" : null;
+
+        bool WasWrittenAfter(long known) => served.Times.Any(time => time > known && time < restoredAt);
     }
 
     private static string LastOf(string key) => key[(key.LastIndexOf('/') + 1)..];
@@ -129,6 +130,8 @@ internal sealed record ServedObject(
     IReadOnlyList<long> Times
 )
 {
+    public long? Created => Times.Count == 0 ? null : Times[^1];
+
     /// <returns>Null if it is not stored, as a ComponentStatus is not.</returns>
     public static ServedObject? Of(JsonObject content) =>
         long.TryParse(content.TextAt("metadata", "resourceVersion"), CultureInfo.InvariantCulture, out var revision)
