@@ -40,7 +40,7 @@ public sealed class NodeSetupTests
             "--tls-san b --node-ip=10.0.0.1 --secrets-encryption --disable x --disable y --kubelet-arg --v=2 --etcd-snapshot-schedule-cron 0 */6 * * *";
 
         var settings = Rebuild(
-            Captured.Settings("tls-san: [a]\nwrite-kubeconfig-mode: 0644\n", Arguments),
+            Captured.Settings("tls-san: a\nwrite-kubeconfig-mode: 0644\n", Arguments),
             "n1",
             "n1 10.0.9.1 master,etcd"
         );
@@ -153,7 +153,7 @@ public sealed class NodeSetupTests
             plan,
             inventory.Hosts.ToDictionary(
                 host => host.Name,
-                host => new PreparedMachine("k3s", 0, session.SetupOf(host).LacksPassword)
+                host => new PreparedMachine("k3s", session.SetupOf(host).LacksPassword)
             )
         ).List();
 

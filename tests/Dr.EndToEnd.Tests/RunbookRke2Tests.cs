@@ -86,18 +86,16 @@ public sealed class RunbookRke2Tests(RunbookRke2Tests.LostCluster lost) : IClass
             $"{paused["tasks"]![0]!["commands"]![0]}",
             StringComparison.Ordinal
         );
+        Assert.Contains(
+            "distribution.other-version",
+            paused["findings"]!.AsArray().Select(finding => $"{finding!["code"]}")
+        );
         Assert.Equal("password-of-node1", await rke2.ReadAsync(1, "/etc/rancher/node/password"));
         Assert.NotNull((await site.RunAsync($"{resume} --json")).AssertExitCode(3).Json["paused"]);
 
         await rke2.LayoutAsync("reset", "1");
         (await site.RunAsync(resume)).AssertError(1, "the reset was skipped");
-        foreach (
-            var (other, why) in new[]
-            {
-                ("older", "has a version that the point does not have"),
-                ("newer", "was written after the point"),
-            }
-        )
+        foreach (var other in (string[])["older", "newer"])
         {
             await rke2.LayoutAsync("stop", "1");
             await site.LabAsync(
@@ -107,7 +105,7 @@ public sealed class RunbookRke2Tests(RunbookRke2Tests.LostCluster lost) : IClass
                 "root@10.78.0.11:/root/other.db"
             );
             await rke2.LayoutAsync("reset", "1", "/root/other.db");
-            (await site.RunAsync(resume)).AssertError(1, $"shop/settings {why}");
+            (await site.RunAsync(resume)).AssertError(1, "another datastore");
         }
 
         await rke2.LayoutAsync("stop", "1");

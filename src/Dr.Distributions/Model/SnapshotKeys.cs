@@ -9,7 +9,8 @@ namespace Dr.Distributions.Model;
 
 /// <summary>The keys that exist at the end of a snapshot, without their values.</summary>
 /// <param name="Revision">Of its last record.</param>
-internal sealed record SnapshotKeys(long Revision, IReadOnlyDictionary<string, SnapshotKey> Keys)
+/// <param name="Keys">The metadata is null if the value is encrypted, or is not an object.</param>
+internal sealed record SnapshotKeys(long Revision, IReadOnlyDictionary<string, StoredMetadata?> Keys)
 {
     /// <summary>Writes the snapshot of a point with its replayed changes, and reads it.</summary>
     /// <exception cref="IntegrityException">It is damaged.</exception>
@@ -34,7 +35,7 @@ internal sealed record SnapshotKeys(long Revision, IReadOnlyDictionary<string, S
     private static SnapshotKeys Read(string path, CancellationToken cancellationToken)
     {
         using var file = KeyBucket.Open(path);
-        var (keys, last) = (new Dictionary<string, SnapshotKey>(StringComparer.Ordinal), 0L);
+        var (keys, last) = (new Dictionary<string, StoredMetadata?>(StringComparer.Ordinal), 0L);
         file.ForEachRecord(
             (revision, _, record) =>
             {
@@ -46,7 +47,7 @@ internal sealed record SnapshotKeys(long Revision, IReadOnlyDictionary<string, S
                 }
                 else
                 {
-                    keys[key] = new(last, StoredMetadata.Of(KeyValueRecord.Value(record)));
+                    keys[key] = StoredMetadata.Of(KeyValueRecord.Value(record));
                 }
             },
             cancellationToken
@@ -54,7 +55,3 @@ internal sealed record SnapshotKeys(long Revision, IReadOnlyDictionary<string, S
         return new(last, keys);
     }
 }
-
-/// <param name="Revision">Of its last change, which is the resource version of its object.</param>
-/// <param name="Object">Null if the value is encrypted, or is not an object.</param>
-internal sealed record SnapshotKey(long Revision, StoredMetadata? Object);

@@ -29,4 +29,8 @@ public static class DistributionSections
 
 /// <param name="Objects">Of the point's lasting objects: how many the cluster has.</param>
 /// <param name="Members">Of the servers with the role etcd: how many are the voting members of one cluster.</param>
-public sealed record DistributionObservation(ReadyCount Objects, ReadyCount Members, ClusterObservation Cluster);
+public sealed record DistributionObservation(ReadyCount Objects, ReadyCount Members, ClusterObservation Cluster)
+{
+    /// <summary>Whether it is known to have started from the file that the run has sent.</summary>
+    public bool IsIdentified { get; init; }
+}

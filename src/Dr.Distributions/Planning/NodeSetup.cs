@@ -88,12 +88,18 @@ internal sealed class NodeSetup(
         IsServer && !NodeRoles.Of(Model).SequenceEqual(Roles) ? [.. s_identity, .. s_ofRoles] : s_identity;
 
     /// <summary>The variables that would override the machine's identity.</summary>
-    public IReadOnlyList<string> OwnVariables =>
+    private IReadOnlyList<string> OwnVariables =>
         [
             .. s_identity.Select(key =>
                 Distribution.Variable(key == "server" ? "URL" : key.Replace('-', '_').ToUpperInvariant())
             ),
         ];
+
+    /// <summary>The distribution's variables that the installed unit has, and that the captured settings do not include.</summary>
+    public IEnumerable<string> UnwantedVariables(UnitSettings installed) =>
+        installed
+            .Environment.Keys.Where(name => name.StartsWith(Distribution.Variable(""), StringComparison.Ordinal))
+            .Except(Settings.Unit.Environment.Keys.Except(OwnVariables).Append(Distribution.Variable("CONFIG_FILE")));
 
     /// <summary>They replace what the machine has.</summary>
     public IReadOnlyList<BundleFile> Files()
@@ -168,7 +174,9 @@ internal sealed class NodeSetup(
             // Arguments follow the values of the files, so they add to a list.
             var isList =
                 flag.Count() > 1
-                || Settings.Entries.Any(entry => entry.Key.TrimEnd('+') == flag.Key && entry.Value is JsonArray);
+                || Settings.Entries.Any(entry =>
+                    entry.Key.TrimEnd('+') == flag.Key && (entry.Value is JsonArray || IsRepeatable(flag.Key))
+                );
             yield return isList
                 ? ($"{flag.Key}+", new JsonArray([.. flag.Select(value => JsonValue.Create(value))]))
                 : (flag.Key, flag.Single());
@@ -205,6 +213,9 @@ internal sealed class NodeSetup(
             yield return (key, true);
         }
     }
+
+    private static bool IsRepeatable(string key) =>
+        key is "disable" or "node-label" or "node-taint" or "tls-san" || key.EndsWith("-arg", StringComparison.Ordinal);
 
     // In a form that both systemd and a shell read.
     private string Variables()

@@ -4,9 +4,11 @@ using Dr.Distributions.Planning;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.FileSystem;
+using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.Json;
+using Dr.Leases;
 using Dr.LiveCluster.Verification;
 using Dr.Modules.Restores;
 using Dr.Recovery;
@@ -27,37 +29,50 @@ internal sealed class CompareAction(RebuildSession session, RestoreSource.FromPo
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         using var file = AnonymousFile.Create(context.Folder, "snapshot");
-        var comparison = new StateComparison(
-            await SnapshotKeys.ReadAsync(source, file, context.Folder, cancellationToken),
-            StartAction
-                .PreparedIn(session, context)
-                .Where(host => NodeRoles.IsServer(session.Inventory.Host(host.Key).Roles))
-                .Min(host => host.Value.Time)
-        );
+        var snapshot = await SnapshotKeys.ReadAsync(source, file, context.Folder, cancellationToken);
         using var api = await session.ConnectAsync(context, cancellationToken);
-        var unread = await ListAsync(api, comparison, cancellationToken);
-        if (comparison.IsOtherCluster || comparison.Foreign.Count > 0)
+        var isMarked = RestoreMark.FitsInto(snapshot);
+        // Every API server creates this namespace at its first start, so its uid identifies a cluster.
+        var uid = (await api.FindAsync(new(ApiTypes.Namespaces, null, ApiCalls.KubeSystem), cancellationToken)).TextAt(
+            "metadata",
+            "uid"
+        );
+        if (snapshot.Keys.GetValueOrDefault(UnprotectedKeys.Trace) is { } own && own.Uid != uid)
         {
-            throw WrongState(comparison, context.Plan);
+            throw WrongState(
+                "the servers run another cluster than that of the point, so the reset was skipped or has failed",
+                context.Plan
+            );
         }
 
+        if (isMarked && !await RestoreMark.IsServedAsync(api, context.Plan.Run, cancellationToken))
+        {
+            throw WrongState(
+                $"the cluster has started from another datastore than this run has sent: no Lease kube-system/{RestoreMark.Name.Name} names the run",
+                context.Plan
+            );
+        }
+
+        var comparison = new LastingObjects(snapshot);
+        var unread = await ListAsync(api, comparison, cancellationToken);
         // Later steps of an earlier process may have replaced volumes and their claims.
         var before = context.Before?.Facts?.Deserialize<ComparedObjects>(DrJson.Line);
         var compared = new ComparedObjects(
-            comparison.Lasting.Count(),
-            [.. before is null ? comparison.Missing : comparison.Missing.Intersect(before.Missing)]
+            comparison.All.Count(),
+            [.. before is null ? comparison.Missing : comparison.Missing.Intersect(before.Missing)],
+            isMarked
         );
         return StepOutcome.With(
-            $"it has {compared.Count()} lasting objects of the point, and none from another state",
+            $"it has {compared.Count()} lasting objects of the point",
             compared,
             [.. compared.Missing.Count == 0 ? [] : new[] { Lacks(compared.Missing) }, .. unread]
         );
     }
 
-    // An aggregated API has its own storage and revisions.
+    // An aggregated API has its own storage.
     private static async Task<List<Finding>> ListAsync(
         ApiClient api,
-        StateComparison comparison,
+        LastingObjects comparison,
         CancellationToken cancellationToken
     )
     {
@@ -77,10 +92,10 @@ internal sealed class CompareAction(RebuildSession session, RestoreSource.FromPo
             try
             {
                 var objects = await new ObjectList(api, type, accept: ApiRequest.MetadataList).SelectAsync(
-                    ServedObject.Of,
+                    content => (ObjectName.Of(type, content), content.TextAt("metadata", "uid") ?? ""),
                     cancellationToken
                 );
-                comparison.Add(type, objects.OfType<ServedObject>());
+                comparison.Add(type, objects);
             }
             catch (ClusterException exception) when (exception.Status is not null && !type.IsKubernetes)
             {
@@ -99,12 +114,10 @@ internal sealed class CompareAction(RebuildSession session, RestoreSource.FromPo
         return unread;
     }
 
-    private DrException WrongState(StateComparison comparison, RestorePlan plan) =>
+    private DrException WrongState(string why, RestorePlan plan) =>
         new(
             ErrorCode.Failed,
-            comparison.IsOtherCluster
-                ? "the servers run another cluster than that of the point, so the reset was skipped or has failed"
-                : $"the cluster has not started from the point's datastore: {Shorten(comparison.Foreign)}",
+            why,
             $"run `{session.Cluster.Name}-killall.sh` on every node, move server/db away on every server, and start them again from {DistributionSteps.StagedFile(plan)} on {session.FirstServer.Name} "
                 + $"(or remove {HostSteps.ClaimFile(session.FirstServer)} on every host, and start a new run with --in-place)"
         );
@@ -115,7 +128,7 @@ internal sealed class CompareAction(RebuildSession session, RestoreSource.FromPo
             Codes.Distribution.ObjectsMissing,
             HumanText.Count(keys.Count, "object"),
             $"the cluster lacks objects of the point: {Shorten(keys)}",
-            "if neither you nor an operator deleted them, the reset was given another snapshot; `dr-restore restore` brings single objects back"
+            "they were deleted after the cluster had started; `dr-restore restore` brings back those that you need"
         );
 
     private static string Shorten(IReadOnlyList<string> all) =>
@@ -123,7 +136,8 @@ internal sealed class CompareAction(RebuildSession session, RestoreSource.FromPo
 }
 
 /// <param name="Missing">Their keys.</param>
-internal sealed record ComparedObjects(int Lasting, IReadOnlyList<string> Missing)
+/// <param name="IsMarked">Whether the <see cref="RestoreMark"/> has identified the datastore.</param>
+internal sealed record ComparedObjects(int Lasting, IReadOnlyList<string> Missing, bool IsMarked)
 {
     public ReadyCount Count() => new(Lasting - Missing.Count, Lasting);
 }

@@ -2,6 +2,7 @@ using Dr.Distributions.Capture;
 using Dr.Distributions.Model;
 using Dr.Distributions.Planning;
 using Dr.Errors;
+using Dr.Leases;
 using Dr.LiveCluster.Rebuild;
 using Dr.LiveCluster.Verification;
 using Dr.Modules.Restores;
@@ -90,17 +91,21 @@ internal sealed class DistributionRestore(RestoreSetup setup) : IRestorePart
             is ({ } objects, { } members, { } cluster)
             ? report with
             {
-                Distribution = new(objects.Count(), members, cluster),
+                Distribution = new(objects.Count(), members, cluster) { IsIdentified = objects.IsMarked },
             }
             : report;
 
     public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) =>
-        report.Distribution is var (objects, members, cluster)
+        report.Distribution is (var objects, var members, var cluster) seen
             ?
             [
                 new RestoreItem(RestoreParts.Etcd, RestoreParts.Etcd)
                     .Require(objects.Ready == objects.Total, $"the cluster has {objects} lasting objects of the point")
-                    .Require(members.Ready == members.Total, $"{members} members vote"),
+                    .Require(members.Ready == members.Total, $"{members} members vote")
+                    .AtBest(
+                        seen.IsIdentified ? ItemState.Reached : ItemState.NotChecked,
+                        "the cluster encrypts Leases, so Dr could not mark the datastore, and cannot tell which one the reset was given"
+                    ),
                 .. cluster.ToRows(Name),
             ]
             : [];
@@ -141,7 +146,7 @@ internal sealed class DistributionRestore(RestoreSetup setup) : IRestorePart
         yield return new(
             "first server",
             first.Name,
-            $"it gets the {(cluster.Datastore == Datastore.Sqlite ? "SQLite database" : "etcd snapshot")}, and the other nodes join {first.Address}"
+            $"it gets the {(cluster.Datastore == Datastore.Sqlite ? "SQLite database" : "etcd snapshot")} with the added Lease kube-system/{RestoreMark.Name.Name}, and the other nodes join {first.Address}"
         );
         if (RemoveNodesAction.Candidates(session, plan, cluster.Nodes) is [_, ..] gone)
         {

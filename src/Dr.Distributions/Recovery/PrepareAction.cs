@@ -13,19 +13,20 @@ namespace Dr.Distributions.Recovery;
 /// <summary>Gives one machine its files, and moves aside what would keep it from joining the restored cluster. Starts nothing.</summary>
 internal sealed class PrepareAction(RebuildSession session) : IStepAction
 {
-    // A server refuses to start with certificates that are newer than its datastore. The content of a folder is moved, because the folder
-    // may be a mount point. A second attempt keeps what the first one has moved.
+    // A server refuses to start with certificates that are newer than its datastore, and would apply manifests from after the point. The
+    // content of a folder is moved, because it may be a mount point. Once that is complete, a second attempt uses other folders.
     private const string ClearScript = """
-        set -e; server=$1; run=$2; unit=$3; umask 077
-        systemctl disable -q "$unit"
-        for name in db tls cred token agent-token node-token; do
-          path=$server/$name; aside=$path.before-$run
-          [ -e "$path" ] || [ -L "$path" ] || continue
+        set -e; server=$1; ending=before-$2; umask 077
+        systemctl disable -q "$3"
+        mkdir -p "$server"; exec 9<"$server"; flock 9
+        mark=$server/.moved-$2; [ ! -e "$mark" ] || ending=$ending-attempt-$$
+        for name in $([ ! -e "$server/db" ] || echo manifests) db tls cred token agent-token node-token; do
+          path=$server/$name
           if [ -d "$path" ]; then
-            mkdir -p "$aside"; find "$path/" -mindepth 1 -maxdepth 1 ! -name lost+found ! -name snapshots -exec mv --backup=numbered -t "$aside" {} +
-          else mv -T "$path" "$aside"; fi
+            mkdir -p "$path.$ending"; find "$path/" -mindepth 1 -maxdepth 1 ! -name lost+found ! -name snapshots -exec mv -t "$path.$ending" {} +
+          elif [ -e "$path" ] || [ -L "$path" ]; then mv -T "$path" "$path.$ending"; fi
         done
-        sync
+        sync; : >"$mark"; sync
         """;
 
     private const string DatabaseScript = """
@@ -34,7 +35,7 @@ internal sealed class PrepareAction(RebuildSession session) : IStepAction
         mv -T "$2/.dr-new" "$2/state.db"; sync
         """;
 
-    private const string ReloadScript = "systemctl daemon-reload && date +%s";
+    private const string ReloadScript = "systemctl daemon-reload";
 
     public string Name => DistributionSteps.Prepare;
 
@@ -72,10 +73,9 @@ internal sealed class PrepareAction(RebuildSession session) : IStepAction
             );
         }
 
-        var time = await host.RequireAsync("read the clock", HostCommand.Shell(ReloadScript), cancellationToken);
         return StepOutcome.With(
             $"{HumanText.Count(files.Count + setup.NamedFiles().Count, "file")}",
-            new PreparedMachine(unit.Command[0], long.Parse(time, CultureInfo.InvariantCulture), setup.LacksPassword),
+            new PreparedMachine(unit.Command[0], setup.LacksPassword),
             kept
         );
     }
@@ -103,7 +103,7 @@ internal sealed class PrepareAction(RebuildSession session) : IStepAction
         }
     }
 
-    // The unit's own arguments would repeat or override the settings, and its variables could name another server.
+    // The unit's own arguments would repeat or override the settings, and its variables could name another server or datastore.
     private static async Task<UnitSettings> OverrideUnitAsync(
         IHost host,
         NodeSetup setup,
@@ -112,7 +112,7 @@ internal sealed class PrepareAction(RebuildSession session) : IStepAction
     )
     {
         var unit = UnitSettings.Of(await new InstalledUnit(host, setup.Unit).FindAsync(cancellationToken));
-        var variables = setup.OwnVariables.Intersect(unit.Environment.Keys).ToList();
+        var variables = setup.UnwantedVariables(unit).ToList();
         if (unit.Command.Count == 0)
         {
             throw new HostException(
@@ -128,7 +128,7 @@ internal sealed class PrepareAction(RebuildSession session) : IStepAction
                 [Service]
                 ExecStart=
                 ExecStart={unit.Command[0]} {(setup.IsServer ? "server" : "agent")}
-                UnsetEnvironment={string.Join(' ', setup.OwnVariables)}
+                UnsetEnvironment={string.Join(' ', variables)}
 
                 """;
             await placement.ReplaceAsync(

@@ -86,8 +86,7 @@ internal sealed class RebuildSession(DistributionMaterial material, Inventory in
 internal sealed record SurveyedMachines(IReadOnlyList<string> Survivors);
 
 /// <param name="Program">The path of the distribution's program there.</param>
-/// <param name="Time">Its own clock after it was prepared, in seconds since 1970.</param>
-internal sealed record PreparedMachine(string Program, long Time, bool LacksPassword);
+internal sealed record PreparedMachine(string Program, bool LacksPassword);
 
 /// <param name="Host">A server whose API server answered.</param>
 internal sealed record AnsweringServer(string Host);

@@ -1,5 +1,7 @@
 using Dr.Distributions.Planning;
 using Dr.Errors;
+using Dr.Findings;
+using Dr.Infrastructure.CommandLine;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 
@@ -12,12 +14,6 @@ internal sealed class StartAction(RebuildSession session) : IStepAction
 
     // The server that answered may be down by now.
     public bool RerunOnResume => true;
-
-    public static Dictionary<string, PreparedMachine> PreparedIn(RebuildSession session, StepContext context) =>
-        session.Nodes.ToDictionary(
-            host => host.Name,
-            host => context.Facts<PreparedMachine>(RestoreStep.IdOn(host.Name, DistributionSteps.Prepare))
-        );
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
@@ -46,10 +42,18 @@ internal sealed class StartAction(RebuildSession session) : IStepAction
             }
         }
 
-        throw new RunPausedException(
-            context.Plan.Run,
-            why,
-            new ManualCommands(session, context.Plan, PreparedIn(session, context)).List()
+        var prepared = session.Nodes.ToDictionary(
+            host => host.Name,
+            host => context.Facts<PreparedMachine>(RestoreStep.IdOn(host.Name, DistributionSteps.Prepare))
         );
+        throw new RunPausedException(context.Plan.Run, why, new ManualCommands(session, context.Plan, prepared).List())
+        {
+            Findings =
+            [
+                .. context
+                    .Ended.Values.SelectMany(outcome => outcome.Findings)
+                    .Where(finding => finding.IsDegrading || finding.Code == Codes.Kubeadm.FileKept),
+            ],
+        };
     }
 }

@@ -115,7 +115,9 @@ public sealed class RecordedKeyspace(PointReader reader, string scratch, IProgre
             var recorded = manifest.Sources[RestoreParts.Etcd].Deserialize<Recorded>(DrJson.Options)!;
             return
             [
-                .. EtcdSourceFacts.Of(manifest).IsFromSqlite ? [] : Compare(path, recorded, cancellationToken),
+                .. EtcdSourceFacts.Of(manifest).IsFromSqlite
+                    ? FindStale(manifest)
+                    : Compare(path, recorded, cancellationToken),
                 .. SecretLocks.Read(path, cancellationToken).Evaluate(KeyFacts.OfAllSources(manifest)),
             ];
         }
@@ -124,6 +126,20 @@ public sealed class RecordedKeyspace(PointReader reader, string scratch, IProgre
             throw new IntegrityException($"the snapshot is damaged: {exception.Message}", exception.Hint, exception);
         }
     }
+
+    // The objects are listed first, and SQLite has no member that could lag.
+    private static IReadOnlyList<Finding> FindStale(Manifest manifest) =>
+        ObjectsFacts.Of(manifest) is { } objects
+        && RegistryComparison.Revisions(objects).Min(revision => (long?)revision) is { } listed
+        && EtcdSourceFacts.Of(manifest).Revision is var copied
+        && copied < listed
+            ?
+            [
+                Damage(
+                    $"the SQLite database ends at revision {copied}, but the API server had reached {listed}: the cluster does not write to that file"
+                ),
+            ]
+            : [];
 
     private static IReadOnlyList<Finding> Compare(string path, Recorded recorded, CancellationToken cancellationToken)
     {

@@ -80,7 +80,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         }
         catch (RunPausedException pause)
         {
-            var paused = new PausedRun(pause.Run, pause.Message, pause.Tasks);
+            var paused = new PausedRun(pause.Run, pause.Message, pause.Tasks, pause.Findings);
             invocation.Write(paused, paused.Show);
             return pause.Code;
         }

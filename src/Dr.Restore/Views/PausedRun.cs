@@ -1,3 +1,4 @@
+using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Recovery;
 using Dr.Recovery.Running;
@@ -6,11 +7,17 @@ using Spectre.Console;
 namespace Dr.Restore.Views;
 
 /// <summary>The result of a run that waits for commands of the user.</summary>
-internal sealed record PausedRun(RunId Run, string Paused, IReadOnlyList<ManualTask> Tasks)
+internal sealed record PausedRun(
+    RunId Run,
+    string Paused,
+    IReadOnlyList<ManualTask> Tasks,
+    IReadOnlyList<Finding> Findings
+)
 {
     // Written without wrapping, so that a command can be copied.
     public void Show(IAnsiConsole console)
     {
+        console.Findings(Findings);
         var output = console.Profile.Out.Writer;
         output.WriteLine(TerminalText.Escape($"NOT restored yet: {Paused}."));
         output.WriteLine("Run these commands as root, in this order:");

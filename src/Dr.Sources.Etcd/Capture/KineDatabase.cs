@@ -17,6 +17,11 @@ public static class KineDatabase
     private const string Rows =
         "SELECT id, CAST(name AS BLOB), created, deleted, create_revision, CAST(coalesce(value, '') AS BLOB) FROM kine WHERE name != 'compact_rev_key' ORDER BY id";
 
+    private const string Create = """
+        DELETE FROM kine WHERE name = $name;
+        INSERT INTO kine (name, created, deleted, create_revision, prev_revision, lease, value) VALUES ($name, 1, 0, 0, 0, 0, $value)
+        """;
+
     private const int Corrupt = 11;
     private const int NotADatabase = 26;
     private const int NoSuchTable = 1;
@@ -29,7 +34,32 @@ public static class KineDatabase
     /// <param name="snapshot">Empty, seekable and readable.</param>
     /// <returns>The revision of the snapshot.</returns>
     /// <exception cref="IntegrityException">It is damaged, or is not a database of kine.</exception>
-    public static long Convert(string path, Stream snapshot, CancellationToken cancellationToken)
+    public static long Convert(string path, Stream snapshot, CancellationToken cancellationToken) =>
+        Use(
+            path,
+            database =>
+            {
+                Ask(database, "PRAGMA wal_checkpoint(TRUNCATE)");
+                return $"{Ask(database, "PRAGMA integrity_check(1)")}" is var verdict && verdict == "ok"
+                    ? Write(database, new BoltWriter(snapshot), cancellationToken)
+                    : throw Damaged(verdict.ReplaceLineEndings(" "));
+            }
+        );
+
+    /// <summary>Creates a key in a database that no server has open, in place of any earlier one of that name.</summary>
+    public static void Put(string path, string key, byte[] value) =>
+        Use(
+            path,
+            database =>
+            {
+                using var command = new SqliteCommand(Create, database);
+                command.Parameters.AddWithValue("$name", key);
+                command.Parameters.AddWithValue("$value", value);
+                return command.ExecuteNonQuery();
+            }
+        );
+
+    private static T Use<T>(string path, Func<SqliteConnection, T> use)
     {
         var settings = new SqliteConnectionStringBuilder
         {
@@ -41,10 +71,7 @@ public static class KineDatabase
         {
             using var database = new SqliteConnection(settings.ConnectionString);
             database.Open();
-            Ask(database, "PRAGMA wal_checkpoint(TRUNCATE)");
-            return $"{Ask(database, "PRAGMA integrity_check(1)")}" is var verdict && verdict == "ok"
-                ? Write(database, new BoltWriter(snapshot), cancellationToken)
-                : throw Damaged(verdict.ReplaceLineEndings(" "));
+            return use(database);
         }
         catch (SqliteException exception)
         {

@@ -27,13 +27,8 @@ public sealed record KineOptions(string Path, SshAccess Server) : IConfiguredSou
             $"{context.Cluster}",
             async () =>
             {
-                await using var capture = await new KineSource(
-                    this,
-                    context with
-                    {
-                        Progress = new Progress<RunEvent>(),
-                    }
-                ).BeginAsync(cancellationToken);
+                var source = new KineSource(this, context with { Progress = new Progress<RunEvent>() });
+                list.Tokens.AddBootstrapKeys(await source.ListKeysAsync(ServerTokenCheck.Prefix, cancellationToken));
                 return $"{Path} on {Server.Address} is intact";
             }
         );

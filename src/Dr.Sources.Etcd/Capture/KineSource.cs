@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using Dr.Capture;
 using Dr.Infrastructure.Hosts;
@@ -18,7 +19,31 @@ internal sealed class KineSource(KineOptions options, SourceContext context) : I
 {
     public string Name => options.Name;
 
-    public async Task<ICapture> BeginAsync(CancellationToken cancellationToken)
+    public async Task<ICapture> BeginAsync(CancellationToken cancellationToken) => await CopyAsync(cancellationToken);
+
+    public async Task<IReadOnlyCollection<string>> ListKeysAsync(string prefix, CancellationToken cancellationToken)
+    {
+        await using var copy = await CopyAsync(cancellationToken);
+        using var file = KeyBucket.Open(copy.Snapshot);
+        var keys = new HashSet<string>();
+        file.ForEachRecord(
+            (revision, _, record) =>
+            {
+                if (
+                    Encoding.UTF8.GetString(KeyValueRecord.Key(record)) is var key
+                    && key.StartsWith(prefix, StringComparison.Ordinal)
+                )
+                {
+                    Func<string, bool> apply = revision.IsTombstone ? keys.Remove : keys.Add;
+                    apply(key);
+                }
+            },
+            cancellationToken
+        );
+        return keys;
+    }
+
+    private async Task<Copy> CopyAsync(CancellationToken cancellationToken)
     {
         var capture = new Copy(NewFolder());
         try
@@ -78,7 +103,7 @@ internal sealed class KineSource(KineOptions options, SourceContext context) : I
 
         private string Database => Path.Combine(folder, KineDownload.FileName);
 
-        private string Snapshot => Path.Combine(folder, "snapshot.db");
+        public string Snapshot => Path.Combine(folder, "snapshot.db");
 
         public async Task<long> TakeAsync(IHost host, string path, CancellationToken cancellationToken)
         {

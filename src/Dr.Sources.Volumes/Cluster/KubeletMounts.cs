@@ -10,6 +10,9 @@ internal sealed partial class KubeletMounts
 
     private KubeletMounts(List<Match> mounts) => _mounts = mounts;
 
+    /// <summary>The names of the mounted volumes, which for a claim is that of its PersistentVolume.</summary>
+    public IEnumerable<string> Volumes => _mounts.Select(match => match.Groups["volume"].Value);
+
     /// <param name="directory">The kubelet's <c>--root-dir</c>; null for any.</param>
     /// <exception cref="HostException">The node cannot be reached.</exception>
     public static async Task<KubeletMounts> ReadAsync(

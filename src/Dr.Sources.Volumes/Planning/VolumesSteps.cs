@@ -8,6 +8,7 @@ internal static class VolumesSteps
     public const string Stage = "volumes/stage";
     public const string Place = "volumes/place";
     public const string Pin = "volumes/pin";
+    public const string Mounts = "volumes/mounts";
     public const string Block = "volumes/block";
     public const string Fill = "volumes/fill";
     public const string Finish = "volumes/finish";
@@ -55,6 +56,18 @@ internal static class VolumesSteps
                 .AfterBarriers(PlanBarrier.StateRestored, PlanBarrier.ApiReady)
                 .BeforeBarriers(PlanBarrier.ReadyToReschedule);
             after.Add(Pin);
+        }
+
+        if (volumes is { IsRebuild: true, Fills.Count: > 0 } && plan.Steps.Any(step => step.IsManual))
+        {
+            yield return new RestoreStep(
+                Mounts,
+                "note which volumes have survived on the nodes",
+                [],
+                "nothing to undo: it only reads"
+            )
+                .AfterBarriers(PlanBarrier.Claimed)
+                .BeforeBarriers(PlanBarrier.StateRestored);
         }
 
         foreach (var step in volumes.Fills.Count > 0 ? Filling(volumes.IsRebuild) : [])

@@ -1,7 +1,10 @@
+using System.Text.Json.Nodes;
 using Dr.Findings;
+using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
+using Dr.LiveCluster.Rebuild;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Cluster;
@@ -22,11 +25,11 @@ internal sealed class BlockAction(HostSet hosts, TargetApi api) : IStepAction
             new List<string>(),
             new List<Finding>()
         );
-        var nodes = await Task.WhenAll(
-            context.Plan.Inventory.Hosts.Select(async host =>
-                (host.Name, Mounts: await ReadMountsAsync(host, cancellationToken))
-            )
-        );
+        // If the user has started the nodes, pods are running already, and a driver may have given them empty volumes.
+        var hasStarted = context.Ended.ContainsKey(VolumesSteps.Mounts);
+        var survivors = hasStarted
+            ? context.Facts<SurvivingMounts>(VolumesSteps.Mounts)
+            : await new MountsAction(hosts).ReadAsync(context.Plan, cancellationToken);
         foreach (var fill in context.Plan.RequiredVolumes.Fills)
         {
             if (
@@ -48,13 +51,14 @@ internal sealed class BlockAction(HostSet hosts, TargetApi api) : IStepAction
                 );
             }
             // Its storage has survived, with newer data than the point.
-            else if (Array.Find(nodes, node => node.Mounts?.Find(name, null) is not null).Name is { } survivor)
+            else if (survivors.Hosts.TryGetValue(name, out var survivor))
             {
                 findings.Add(FillPlanner.Reattached(fill.Snapshot, $"it is still mounted on {survivor}"));
             }
             else
             {
                 await BlockAsync(client, objects, name, cancellationToken);
+                findings.AddRange(hasStarted ? await StopPodsAsync(client, fill.Claim, cancellationToken) : []);
                 blocked.Add(fill.Claim);
             }
         }
@@ -87,16 +91,42 @@ internal sealed class BlockAction(HostSet hosts, TargetApi api) : IStepAction
         }
     }
 
-    private async Task<KubeletMounts?> ReadMountsAsync(HostEntry host, CancellationToken cancellationToken)
+    // A kubelet keeps the volume that it has seen first, so the pod must be created again.
+    private static async Task<List<Finding>> StopPodsAsync(
+        ApiClient client,
+        string claim,
+        CancellationToken cancellationToken
+    )
     {
-        try
+        var (name, lost) = (VolumeObjects.ClaimOf(claim), new List<Finding>());
+        foreach (
+            var pod in (
+                await client.ListPodsAsync(name.Namespace, ("fieldSelector", "spec.nodeName!="), cancellationToken)
+            ).OfType<JsonObject>()
+        )
         {
-            return await KubeletMounts.ReadAsync(hosts[host.Name], null, cancellationToken);
+            if (
+                pod.ListAt("spec", "volumes")
+                    .Any(volume => volume.TextAt("persistentVolumeClaim", "claimName") == name.Name)
+            )
+            {
+                await client.DeleteAsync(ObjectName.Of(ApiTypes.Pods, pod), cancellationToken, isGraceful: true);
+                lost.AddRange(
+                    RemoveNodesAction.LostPod(pod) is { } bare
+                        ?
+                        [
+                            bare with
+                            {
+                                Message =
+                                    $"the pod {bare.Subject} was deleted because it had started on the lost volume of {claim}, and no controller recreates it",
+                            },
+                        ]
+                        : []
+                );
+            }
         }
-        catch (HostException exception) when (host.IsSpare && exception.IsUnreachable)
-        {
-            return null;
-        }
+
+        return lost;
     }
 }
 

@@ -111,6 +111,7 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
         [
             new StageAction(tools, hosts, point, check),
             new PlaceAction(hosts, check),
+            new MountsAction(hosts),
             new BlockAction(hosts, api),
             new FillAction(tools, point, api),
             new MoveAction(VolumesSteps.Pin, api),

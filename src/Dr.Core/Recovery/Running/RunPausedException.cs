@@ -1,4 +1,5 @@
 using Dr.Errors;
+using Dr.Findings;
 
 namespace Dr.Recovery.Running;
 
@@ -11,6 +12,9 @@ public sealed class RunPausedException(RunId run, string why, IReadOnlyList<Manu
     public RunId Run => run;
 
     public IReadOnlyList<ManualTask> Tasks => tasks;
+
+    /// <summary>What the user should know or correct before running the commands.</summary>
+    public IReadOnlyList<Finding> Findings { get; init; } = [];
 }
 
 /// <summary>Commands for a root shell on one host. They hold no secret.</summary>
