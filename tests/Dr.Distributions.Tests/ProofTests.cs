@@ -1,6 +1,5 @@
 using Dr.Distributions.Model;
 using Dr.EtcdObjects.Comparison;
-using Dr.Infrastructure.CommandLine;
 using Dr.Json;
 using Dr.Modules.Restores;
 using Dr.Opening;

@@ -1,7 +1,6 @@
 using Dr.EndToEnd.Tests.Kit;
 using Dr.Testing;
 using Dr.Testing.Servers;
-using Dr.Testing.Stores;
 
 namespace Dr.EndToEnd.Tests;
 
@@ -114,7 +113,7 @@ public sealed class RunbookK3sTests
         // The journal of a run that was killed before its preparation had ended.
         var (run, journal) = (
             site.NewestRun,
-            Directory.GetFiles(site.File($"state/dr/runs/{site.NewestRun}"), "journal*").Single()
+            Directory.GetFiles(site.File($"state/dr/runs/{site.NewestRun}"), "journal.jsonl").Single()
         );
         var lines = await File.ReadAllLinesAsync(journal, Cancellation);
         await File.WriteAllLinesAsync(

@@ -2,6 +2,7 @@ using Dr.Errors;
 using Dr.Infrastructure.Hosts;
 using Dr.Sources.Etcd.Browsing;
 using Dr.Sources.Etcd.Capture;
+using Dr.Sources.Etcd.Changes;
 using Dr.Sources.Etcd.Snapshots;
 using Dr.Testing.Servers;
 
@@ -46,6 +47,29 @@ public sealed class KineTests : IDisposable
         );
         Assert.Equal(["/a=6E00FF", "/empty="], keys);
         Assert.Equal((11, 6), (facts.Revision, facts.Compaction.Newest));
+    }
+
+    [Fact]
+    public async Task A_bump_adds_one_key_to_both_forms_and_marks_them_compacted()
+    {
+        await SqlAsync(
+            Schema
+                + "INSERT INTO kine VALUES (1, 'compact_rev_key', 1, 0, 0, 0, 0, x'', NULL), (2, '/a', 1, 0, 0, 0, 0, 'x', NULL), (3, '/mark', 1, 0, 0, 0, 0, 'old', NULL);"
+        );
+        await using (var bumped = LocalFiles.CreateReadable(_folder.File("bumped.db")))
+        {
+            SnapshotBump.Write(await CopyAsync("before"), bumped, 900, "/mark", [1], Cancellation);
+        }
+
+        KineDatabase.Bump(Database, 900, "/mark", [1]);
+
+        Assert.All(
+            [
+                SnapshotInspector.Inspect(_folder.File("bumped.db"), Cancellation),
+                SnapshotInspector.Inspect(await CopyAsync("after"), Cancellation),
+            ],
+            facts => Assert.Equal((900, 900, 2), (facts.Revision, facts.Compaction.Newest, facts.LiveKeys))
+        );
     }
 
     // Each transaction replaces the only row of a key, so every state has 500 keys.

@@ -1,7 +1,7 @@
 """Moves keys between a stock etcd and a SQLite database with the table of kine, in which the id of a row is its revision.
 
 Usage: kine.py follow DATABASE ETCDCTL...   writes every change of etcd into the database until it is killed
-       kine.py snapshot DATABASE FOLDER     replaces the database with a snapshot; FOLDER has etcd and etcdctl
+       kine.py snapshot DATABASE FOLDER     replaces the database with a snapshot and prints its revision; FOLDER has etcd and etcdctl
 """
 
 import base64
@@ -43,30 +43,23 @@ def follow(path: str, *etcdctl: str) -> None:
                 insert(event["kv"], event.get("type") == 1)
 
 
-def call(method: str, key: bytes, **fields: bytes) -> int:
-    body = {name: base64.b64encode(value).decode() for name, value in {"key": key, **fields}.items()}
-    with urllib.request.urlopen(f"http://127.0.0.1:2379/v3/kv/{method}", json.dumps(body).encode()) as answer:
-        return int(json.load(answer)["header"]["revision"])
-
-
 def snapshot(path: str, programs: str) -> None:
     database = sqlite3.connect(path)
-    current = "SELECT id, name, value FROM kine WHERE id IN (SELECT max(id) FROM kine GROUP BY name) AND NOT deleted ORDER BY id"
+    current = "SELECT name, value FROM kine WHERE id IN (SELECT max(id) FROM kine GROUP BY name) AND NOT deleted"
     rows, (last,) = database.execute(current).fetchall(), database.execute("SELECT max(id) FROM kine").fetchone()
     database.close()
     with tempfile.TemporaryDirectory() as folder:
         server = subprocess.Popen([f"{programs}/etcd", "--data-dir", folder, "--unsafe-no-fsync", "--log-level=error"])
         try:
-            while subprocess.call([f"{programs}/etcdctl", "endpoint", "health"]) != 0 and server.poll() is None:
+            while subprocess.call([f"{programs}/etcdctl", "endpoint", "health"], stdout=sys.stderr) != 0 and server.poll() is None:
                 time.sleep(0.2)
-            revision = 1
-            for wanted, name, value in [*rows, (last + 1, "end", b"")]:
-                while revision < wanted - 1:
-                    revision = call("put", b"filler")
-                revision = call("put", name.encode(), value=value)
-            subprocess.check_call([f"{programs}/etcdctl", "snapshot", "save", path])
+            for name, value in rows:
+                body = {"key": base64.b64encode(name.encode()).decode(), "value": base64.b64encode(value).decode()}
+                urllib.request.urlopen("http://127.0.0.1:2379/v3/kv/put", json.dumps(body).encode()).close()
+            subprocess.check_call([f"{programs}/etcdctl", "snapshot", "save", path], stdout=sys.stderr)
         finally:
             server.kill()
+    print(last)
 
 
 {"follow": follow, "snapshot": snapshot}[sys.argv[1]](*sys.argv[2:])

@@ -81,16 +81,16 @@ convert() {
 }
 
 reset() {
-  local number="$1" file="${2:-}" peer skipped=""
+  local number="$1" file="${2:-}" peer skipped="" bump=()
   peer="https://$(address_of "$number"):2380"
   lab endpoint "$number"
   lab ssh "$number" "mkdir -p /etc/kubernetes; tar -x -C /etc/kubernetes $([ -n "$file" ] || echo encryption)" <"$FOLDER/bootstrap.tar"
   if [ -n "$file" ]; then
     lab ssh "$number" "cat $file" >"$FOLDER/given.db"
-    [ "$NAME" = rke2 ] || lab exec python3 "$HERE/kine.py" snapshot "$FOLDER/given.db" "$ETCD"
+    [ "$NAME" = rke2 ] || bump=(--mark-compacted --bump-revision "$(lab exec python3 "$HERE/kine.py" snapshot "$FOLDER/given.db" "$ETCD")")
     rm -rf "$FOLDER/etcd"
     "$ETCD/etcdutl" snapshot restore "$FOLDER/given.db" --data-dir "$FOLDER/etcd" --name "node$number" \
-      --initial-cluster "node$number=$peer" --initial-advertise-peer-urls "$peer"
+      --initial-cluster "node$number=$peer" --initial-advertise-peer-urls "$peer" "${bump[@]}"
     tar -c -C "$FOLDER" etcd | lab ssh "$number" 'tar -x -C /var/lib'
     skipped=--skip-phases=addon
   fi

@@ -8,7 +8,6 @@ using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.Json;
-using Dr.Leases;
 using Dr.LiveCluster.Verification;
 using Dr.Modules.Restores;
 using Dr.Recovery;

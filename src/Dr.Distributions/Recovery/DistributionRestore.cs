@@ -2,7 +2,6 @@ using Dr.Distributions.Capture;
 using Dr.Distributions.Model;
 using Dr.Distributions.Planning;
 using Dr.Errors;
-using Dr.Leases;
 using Dr.LiveCluster.Rebuild;
 using Dr.LiveCluster.Verification;
 using Dr.Modules.Restores;

@@ -1,10 +1,5 @@
-using System.Globalization;
-using System.Net;
-using System.Text.Json.Nodes;
 using Dr.Distributions.Model;
-using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Leases;
 
 namespace Dr.Distributions.Recovery;
 

@@ -24,6 +24,7 @@ internal sealed partial record MachineSurvey(
         [ ! -e "$1/server/db" ] || echo data
         ! active "$2" || echo server
         ! grep -qsa -e "=$1/server/[d]b/etcd" -e "=$1/server/[t]ls/" /proc/[0-9]*/cmdline || echo server
+        ! grep -qsx kube-apiserver /proc/[0-9]*/comm || echo server
         ! active "$3" || echo agent
         ! id etcd >/dev/null 2>&1 || echo etcd-user
         [ -z "$4" ] || timeout 20 "$4" --version 2>/dev/null | head -n 1

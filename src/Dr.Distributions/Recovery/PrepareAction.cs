@@ -1,4 +1,3 @@
-using System.Globalization;
 using Dr.Distributions.Model;
 using Dr.Distributions.Planning;
 using Dr.Infrastructure.Hosts;

@@ -6,9 +6,11 @@ using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
+using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Etcd.Capture;
 using Dr.Sources.Etcd.Changes;
+using Dr.Sources.Etcd.Planning;
 
 namespace Dr.Distributions.Recovery;
 
@@ -30,13 +32,14 @@ internal sealed class StageAction(RebuildSession session, RestoreSource.FromPoin
 
         using var marked = AnonymousFile.Create(context.Folder, "marked");
         var (sent, mark) = (marked.Content, RestoreMark.FitsInto(keys) ? RestoreMark.Of(context.Plan) : null);
+        var revision = keys.Revision + BumpFor(context.Plan);
         if (session.Cluster.Datastore == Datastore.Sqlite)
         {
-            await WriteDatabaseAsync(Path.Combine(context.Folder, "state.db"), mark, sent, cancellationToken);
+            await WriteDatabaseAsync(Path.Combine(context.Folder, "state.db"), revision, mark, sent, cancellationToken);
         }
         else if (mark is not null)
         {
-            SnapshotPut.Write(file.Path, sent, RestoreMark.Key, mark, cancellationToken);
+            SnapshotBump.Write(file.Path, sent, revision, RestoreMark.Key, mark, cancellationToken);
         }
         else
         {
@@ -51,8 +54,20 @@ internal sealed class StageAction(RebuildSession session, RestoreSource.FromPoin
         return StepOutcome.Of($"{HumanText.Capacity(size)} at revision {keys.Revision}");
     }
 
+    // The pods of a surviving agent would otherwise wait for revisions that they have seen already. The second term keeps a later rebuild
+    // from the same point above an earlier one, at up to 1,000 writes a second.
+    private long BumpFor(RestorePlan plan) =>
+        BumpRule.Decide(EtcdSourceFacts.Of(source.Point.Manifest), plan.PlannedAt).Revisions
+        + Math.Max(0, (long)(plan.PlannedAt - source.Point.StartedAt).TotalMilliseconds);
+
     // SQLite needs a named file.
-    private async Task WriteDatabaseAsync(string path, byte[]? mark, Stream output, CancellationToken cancellationToken)
+    private async Task WriteDatabaseAsync(
+        string path,
+        long revision,
+        byte[]? mark,
+        Stream output,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
@@ -64,7 +79,7 @@ internal sealed class StageAction(RebuildSession session, RestoreSource.FromPoin
 
             if (mark is not null)
             {
-                KineDatabase.Put(path, RestoreMark.Key, mark);
+                KineDatabase.Bump(path, revision, RestoreMark.Key, mark);
             }
 
             await using var written = File.OpenRead(path);

@@ -1,7 +1,6 @@
 using Dr.Distributions.Planning;
 using Dr.Errors;
 using Dr.Findings;
-using Dr.Infrastructure.CommandLine;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 

@@ -17,9 +17,10 @@ public static class KineDatabase
     private const string Rows =
         "SELECT id, CAST(name AS BLOB), created, deleted, create_revision, CAST(coalesce(value, '') AS BLOB) FROM kine WHERE name != 'compact_rev_key' ORDER BY id";
 
-    private const string Create = """
+    private const string Bumping = """
         DELETE FROM kine WHERE name = $name;
-        INSERT INTO kine (name, created, deleted, create_revision, prev_revision, lease, value) VALUES ($name, 1, 0, 0, 0, 0, $value)
+        INSERT INTO kine (id, name, created, deleted, create_revision, prev_revision, lease, value) VALUES ($id, $name, 1, 0, 0, 0, 0, $value);
+        UPDATE kine SET prev_revision = $id WHERE id = (SELECT max(id) FROM kine WHERE name = 'compact_rev_key')
         """;
 
     private const int Corrupt = 11;
@@ -46,13 +47,14 @@ public static class KineDatabase
             }
         );
 
-    /// <summary>Creates a key in a database that no server has open, in place of any earlier one of that name.</summary>
-    public static void Put(string path, string key, byte[] value) =>
+    /// <summary>Raises the revision of a private copy and marks it compacted, by adding one key. kine continues after its highest id.</summary>
+    public static void Bump(string path, long revision, string key, byte[] value) =>
         Use(
             path,
             database =>
             {
-                using var command = new SqliteCommand(Create, database);
+                using var command = new SqliteCommand(Bumping, database);
+                command.Parameters.AddWithValue("$id", revision);
                 command.Parameters.AddWithValue("$name", key);
                 command.Parameters.AddWithValue("$value", value);
                 return command.ExecuteNonQuery();

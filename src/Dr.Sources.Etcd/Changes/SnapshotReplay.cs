@@ -184,7 +184,7 @@ internal sealed class SnapshotReplay : IDisposable
             _ => new(StringComparer.Ordinal),
         };
 
-    private static void WriteMerged(
+    internal static void WriteMerged(
         BoltFile file,
         string bucket,
         SortedDictionary<string, byte[]> records,

@@ -1,13 +1,10 @@
 using System.Text.Json.Nodes;
 using Dr.Findings;
-using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.LiveCluster.Rebuild;
-using Dr.Recovery;
 using Dr.Recovery.Running;
-using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Planning;
 
 namespace Dr.Sources.Volumes.Recovery;

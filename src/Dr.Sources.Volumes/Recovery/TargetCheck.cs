@@ -63,7 +63,7 @@ internal sealed class TargetCheck(HostSet hosts, TargetApi api, IReadOnlyList<Vo
                 .Targets.Where(target => target.Host == host)
                 .Select(target => new DirectoryUser($"the volume {target.Snapshot.Name}", target.Path, target.Volume)),
             .. from snapshot in cluster is null ? captured : []
-            where snapshot.Node == host
+            where snapshot.Node == host && snapshot.MountedType is null
             select new DirectoryUser(
                 $"the volume {snapshot.Name}",
                 snapshot.Path,
