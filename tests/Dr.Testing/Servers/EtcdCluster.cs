@@ -177,6 +177,15 @@ public sealed class EtcdCluster : IAsyncDisposable
         await Task.WhenAll(
             Enumerable.Range(0, _members.Count).Select(index => AwaitHealthAsync(index, cancellationToken))
         );
+        foreach (var member in _members)
+        {
+            await Waiting.UntilAsync(
+                $"{member.Name} lists the addresses of all members",
+                Waiting.WaitTimeout,
+                token => Gateway.KnowsAllAsync(member, token),
+                cancellationToken
+            );
+        }
         if (PasswordFile is not null)
         {
             var password = $"pw-{_subnet.Address(1)}-{ProcessIdentity.Current}";

@@ -110,6 +110,20 @@ public sealed class EtcdGateway : IDisposable
         }
     }
 
+    /// <summary>Whether a member serves gRPC and lists the client addresses of all members. Its health shows neither.</summary>
+    internal async Task<bool> KnowsAllAsync(EtcdMember member, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var list = await PostToAsync(member, "/v3/cluster/member/list", [], cancellationToken);
+            return list["members"]!.AsArray().All(listed => listed!["clientURLs"] is not null);
+        }
+        catch (HttpRequestException)
+        {
+            return false;
+        }
+    }
+
     internal Task AlarmAsync(string memberId, string alarm, CancellationToken cancellationToken)
     {
         var raise = new JsonObject
