@@ -1,4 +1,5 @@
 using Dr.Application.Configuration;
+using Dr.Distributions.Capture;
 using Dr.Errors;
 using Dr.Infrastructure.S3;
 using Dr.Pipelines.Age;
@@ -6,7 +7,6 @@ using Dr.Randomness;
 using Dr.Recovery;
 using Dr.Setup.Discovery;
 using Dr.Sources.Etcd.Capture;
-using Dr.Sources.Keys.Capture;
 using Dr.Sources.Kubeadm.Capture;
 
 namespace Dr.Sources.Kubeadm.Tests;
@@ -59,13 +59,13 @@ public sealed class ConfigurationTextTests
             (
                 options.Source<EtcdOptions>() is not null,
                 options.Source<KubeadmOptions>() is not null,
-                options.Source<KeyCaptureOptions>() is not null
+                options.Source<DistributionOptions>() is not null
             )
         );
         Assert.Equal(
             distribution == "unknown" ? null : "o: p",
             (
-                options.Source<KubeadmOptions>()?.ControlPlanes[0] ?? options.Source<KeyCaptureOptions>()?.Hosts[0].Ssh
+                options.Source<KubeadmOptions>()?.ControlPlanes[0] ?? options.Source<DistributionOptions>()?.Servers[0]
             )?.User
         );
         Assert.Empty(read.Identities);

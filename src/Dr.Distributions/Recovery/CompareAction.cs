@@ -127,7 +127,7 @@ internal sealed class CompareAction(RebuildSession session, RestoreSource.FromPo
             Codes.Distribution.ObjectsMissing,
             HumanText.Count(keys.Count, "object"),
             $"the cluster lacks objects of the point: {Shorten(keys)}",
-            "they were deleted after the cluster had started; `dr-restore restore` brings back those that you need"
+            "they were deleted after the cluster had started; restore those that you need with `dr-restore restore`"
         );
 
     private static string Shorten(IReadOnlyList<string> all) =>

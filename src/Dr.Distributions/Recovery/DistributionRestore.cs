@@ -103,7 +103,7 @@ internal sealed class DistributionRestore(RestoreSetup setup) : IRestorePart
                     .Require(members.Ready == members.Total, $"{members} members vote")
                     .AtBest(
                         seen.IsIdentified ? ItemState.Reached : ItemState.NotChecked,
-                        "the cluster encrypts Leases, so Dr could not mark the datastore, and cannot tell which one the reset was given"
+                        "the cluster encrypts Leases, so Dr could not mark the datastore, and cannot determine which one the reset was given"
                     ),
                 .. cluster.ToRows(Name),
             ]

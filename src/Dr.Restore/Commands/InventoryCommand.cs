@@ -31,11 +31,7 @@ internal sealed class InventoryCommand : DrCommand
     };
 
     public InventoryCommand(ProgramEnvironment environment)
-        : base(
-            environment,
-            "inventory",
-            "Generate the inventory for a Kubernetes or etcd cluster from a point and the new addresses."
-        )
+        : base(environment, "inventory", "Generate the inventory for a cluster from a point and the new addresses.")
     {
         Arguments.Add(_point = RestoreArguments.Point(environment));
         foreach (
