@@ -59,11 +59,23 @@ public static class RequiredPorts
     ];
 
     /// <summary>What this host has to serve, and from which address.</summary>
-    public static IReadOnlyList<(RequiredPort Port, string Address)> Of(HostEntry host, Inventory inventory) => [.. (
-                inventory.HasSection(RestoreParts.Kubeadm) ? s_ofKubeadm
-                : inventory.HasSection(RestoreParts.Distribution) ? s_ofDistribution
-                : Table
-            ).Where(port => port.Roles.Intersect(host.Roles).Any()).Select(port => port.Number == Ssh ? port with { Number = host.Ssh?.Port ?? Ssh } : port).Select(port => (port, host.Address)), .. (inventory.Etcd?.Members ?? []).Where(member => member.Host == host.Name).SelectMany(member => Member(member, !inventory.HasSection(RestoreParts.Kubeadm) ? [RoleNames.Etcd, Master, Worker] : [Master]))];
+    public static IReadOnlyList<(RequiredPort Port, string Address)> Of(HostEntry host, Inventory inventory)
+    {
+        var isKubeadm = inventory.HasSection(RestoreParts.Kubeadm);
+        var table =
+            isKubeadm ? s_ofKubeadm
+            : inventory.HasSection(RestoreParts.Distribution) ? s_ofDistribution
+            : Table;
+        var ofRoles = table
+            .Where(port => port.Roles.Intersect(host.Roles).Any())
+            .Select(port => port.Number == Ssh ? port with { Number = host.Ssh?.Port ?? Ssh } : port)
+            .Select(port => (port, host.Address));
+        IReadOnlyList<string> etcdClients = isKubeadm ? [Master] : [RoleNames.Etcd, Master, Worker];
+        var ofMembers = (inventory.Etcd?.Members ?? [])
+            .Where(member => member.Host == host.Name)
+            .SelectMany(member => Member(member, etcdClients));
+        return [.. ofRoles, .. ofMembers];
+    }
 
     private static RequiredPort Between(int number, string purpose) =>
         new(number, Tcp, purpose, [RoleNames.Rancher], [RoleNames.Rancher])

@@ -22,29 +22,9 @@ internal static class VolumesSteps
     public static IEnumerable<RestoreStep> For(RestorePlan plan, VolumesRestorePlan volumes)
     {
         var hosts = volumes.Targets.Select(target => target.Host).Distinct().ToList();
-        foreach (var host in hosts)
+        foreach (var step in hosts.SelectMany(host => Placing(plan, host)))
         {
-            yield return RestoreStep
-                .On(
-                    host,
-                    Stage,
-                    "restore and verify the files beside each volume",
-                    [],
-                    $"remove the directories .dr-restore-{plan.Run}* there"
-                )
-                .AfterBarriers(PlanBarrier.Claimed)
-                .BeforeBarriers(PlanBarrier.Staged);
-            // No API server runs before the state is restored, so no kubelet starts a pod.
-            yield return RestoreStep
-                .On(
-                    host,
-                    Place,
-                    "put the files in place",
-                    [RestoreStep.IdOn(host, Stage)],
-                    $"stop the pod, and move the old data back from PATH.before-{plan.Run}"
-                )
-                .AfterBarriers(PlanBarrier.Staged, PlanBarrier.ServicesStopped, PlanBarrier.Fenced)
-                .BeforeBarriers(PlanBarrier.StateRestored);
+            yield return step;
         }
 
         List<string> after = [.. hosts.Select(host => RestoreStep.IdOn(host, Place))];
@@ -87,6 +67,31 @@ internal static class VolumesSteps
             .AfterBarriers(PlanBarrier.StateRestored, PlanBarrier.ApiReady, PlanBarrier.NodesReplaced)
             .AfterBarriers(volumes.Fills.Count > 0 ? [PlanBarrier.ObjectsWritten] : [])
             .BeforeBarriers(PlanBarrier.WorkloadsCanStart, PlanBarrier.Finished);
+    }
+
+    private static IEnumerable<RestoreStep> Placing(RestorePlan plan, string host)
+    {
+        yield return RestoreStep
+            .On(
+                host,
+                Stage,
+                "restore and verify the files beside each volume",
+                [],
+                $"remove the directories .dr-restore-{plan.Run}* there"
+            )
+            .AfterBarriers(PlanBarrier.Claimed)
+            .BeforeBarriers(PlanBarrier.Staged);
+        // No API server runs before the state is restored, so no kubelet starts a pod.
+        yield return RestoreStep
+            .On(
+                host,
+                Place,
+                "put the files in place",
+                [RestoreStep.IdOn(host, Stage)],
+                $"stop the pod, and move the old data back from PATH.before-{plan.Run}"
+            )
+            .AfterBarriers(PlanBarrier.Staged, PlanBarrier.ServicesStopped, PlanBarrier.Fenced)
+            .BeforeBarriers(PlanBarrier.StateRestored);
     }
 
     private static IEnumerable<RestoreStep> Filling(bool isRebuild)
