@@ -25,7 +25,7 @@ internal sealed class MovingMoney : IAsyncDisposable
         CancellationToken cancellationToken
     )
     {
-        // why: the first and the last table that a dump reads, with a large one between them
+        // why: a dump reads the largest table first, and without ANALYZE the server may report a new table as empty for seconds
         await server.ExecuteAsync(
             $"""
             CREATE TABLE a_purse (id INT PRIMARY KEY, balance BIGINT NOT NULL);
@@ -35,7 +35,8 @@ internal sealed class MovingMoney : IAsyncDisposable
             INSERT INTO a_purse WITH digit AS (SELECT 0 AS i UNION ALL SELECT 1 UNION ALL SELECT 2 UNION ALL SELECT 3 UNION ALL SELECT 4 UNION ALL SELECT 5 UNION ALL SELECT 6 UNION ALL SELECT 7 UNION ALL SELECT 8 UNION ALL SELECT 9)
               SELECT x.i + 10 * y.i + 100 * z.i, {Each} FROM digit x, digit y, digit z WHERE z.i < {Accounts / 100};
             INSERT INTO z_purse SELECT id, 0 FROM a_purse;
-            INSERT INTO m_ballast SELECT a.id * {Accounts} + z.id, REPEAT(CONCAT('ballast ', z.id), 60) FROM a_purse a, z_purse z WHERE a.id < 100
+            INSERT INTO m_ballast SELECT a.id * {Accounts} + z.id, REPEAT(CONCAT('ballast ', z.id), 60) FROM a_purse a, z_purse z WHERE a.id < 100;
+            ANALYZE TABLE m_ballast
             """,
             schema,
             cancellationToken
