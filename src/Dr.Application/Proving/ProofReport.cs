@@ -22,5 +22,5 @@ public sealed record ProofReport(RecoveryPointId Id, ClusterName Cluster, TrialR
     [JsonIgnore]
     public IReadOnlyList<Finding> Findings => [.. Trial.Findings, .. Changes?.Findings ?? []];
 
-    private ProofOutcome Result => ProofOutcome.Of(Rows, Trial.Passed is false, Changes?.Outcome);
+    private ProofOutcome Result => Trial.OutcomeWith(Changes?.Outcome);
 }

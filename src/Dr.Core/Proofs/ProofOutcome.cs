@@ -8,10 +8,17 @@ namespace Dr.Proofs;
 public sealed record ProofOutcome(bool? Passed, ErrorCode? Code, string Headline)
 {
     private const int MaxNamed = 5;
+    private const string Proven = "PROVEN: the restored data matches the backup";
 
     /// <param name="isDamaged">Some data differs from what was captured.</param>
     /// <param name="changes">The result for the changes before the point. It does not affect the point's state.</param>
-    public static ProofOutcome Of(IReadOnlyList<ProofRow> rows, bool isDamaged, ErrorCode? changes = null)
+    /// <param name="hasWarnings">There are warnings about the point. They do not affect its state either.</param>
+    public static ProofOutcome Of(
+        IReadOnlyList<ProofRow> rows,
+        bool isDamaged,
+        ErrorCode? changes = null,
+        bool hasWarnings = false
+    )
     {
         var obstacle = rows.FirstOrDefault(row =>
             row
@@ -29,7 +36,8 @@ public sealed record ProofOutcome(bool? Passed, ErrorCode? Code, string Headline
                 ? new(null, ErrorCode.Degraded, "NOT PROVEN: no data was restored")
             // The point stays proven, so that the rest can be restored from it.
             : unusable.Length > 0 ? new(true, ErrorCode.Degraded, $"PROVEN ONLY IN PART: {unusable[2..]}{onlyRead}")
-            : new(true, null, $"PROVEN: the restored data matches the backup{onlyRead}");
+            : hasWarnings ? new(true, ErrorCode.Degraded, $"{Proven}{onlyRead}; see the warnings")
+            : new(true, null, $"{Proven}{onlyRead}");
         return changes is null
             ? outcome
             : outcome with

@@ -44,8 +44,12 @@ public sealed record TrialReport
     public IEnumerable<ProofRow> ItemsIn(SourceProofState state) =>
         Rows.Where(row => row.PartOf is not null && row.State == state);
 
-    /// <summary>Null if the point is proven.</summary>
-    public ErrorCode? Outcome => ProofOutcome.Of(Rows, Passed is false).Code;
+    /// <summary>Null if the point is proven without a warning.</summary>
+    public ErrorCode? Outcome => OutcomeWith(changes: null).Code;
+
+    /// <param name="changes">The result for the changes before the point.</param>
+    public ProofOutcome OutcomeWith(ErrorCode? changes) =>
+        ProofOutcome.Of(Rows, Passed is false, changes, OutcomeFindings().Any(finding => finding.IsDegrading));
 }
 
 /// <summary>A part of a point that was tested.</summary>

@@ -1,7 +1,9 @@
 using System.Text.Json.Nodes;
 using Dr.Application.Proving;
 using Dr.Application.Tests.Planning;
+using Dr.Errors;
 using Dr.Findings;
+using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Topology;
 using Dr.Proofs;
 using Dr.Recovery;
@@ -82,6 +84,23 @@ public sealed class TrialVerdictTests : IDisposable
 
         Assert.Equal([slow, orphans], trial.Findings);
         Assert.Equal([orphans], trial.OutcomeFindings());
+    }
+
+    [Theory]
+    [InlineData(Severity.Notice, null)]
+    [InlineData(Severity.Warning, ErrorCode.Degraded)]
+    public async Task A_warning_about_the_point_sets_the_exit_code_and_leaves_it_proven(
+        Severity severity,
+        ErrorCode? code
+    )
+    {
+        var slow = new Finding(Severity.Warning, "host.disk-slow", "node-1", "a slow disk");
+        var alarm = new Finding(severity, "etcd.alarm-survived", "etcd", "NOSPACE");
+        var report = Report(s_etcd, s_mysql) with { Findings = [slow, alarm], OutcomeFindings = [alarm] };
+
+        var trial = await TryAsync(Plans.Of(), report, s_both);
+
+        Assert.Equal((true, code), (trial.Passed, trial.Outcome));
     }
 
     [Theory]

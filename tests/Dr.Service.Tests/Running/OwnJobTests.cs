@@ -1,5 +1,6 @@
 using Dr.Catalogs;
 using Dr.Drills;
+using Dr.Errors;
 using Dr.Proofs;
 using Dr.Service.Queues;
 using Dr.Service.Watching;
@@ -47,7 +48,10 @@ public sealed class OwnJobTests : IDisposable
             Enum.GetValues<JobKind>().Order(),
             service.Ended.Select(outcome => outcome.Item.Kind).Distinct().Order()
         );
-        Assert.All(service.Ended, outcome => Assert.Null(outcome.Result.Code));
+        Assert.All(
+            service.Ended,
+            outcome => Assert.Equal(outcome.Item.Kind == JobKind.Prove ? ErrorCode.Degraded : null, outcome.Result.Code)
+        );
         Assert.Equal(DrillOutcome.Passed, service.Get<ProtectionTracker>().DrillsOf(name)[0].Outcome);
         var seen = service.Get<ProtectionTracker>().Find(name)!;
         Assert.Equal(PointState.Proven, seen.Newest!.State);
