@@ -81,14 +81,16 @@ public sealed class ProcessTests : IDisposable
     }
 
     [Theory]
-    [InlineData("explain etcd.alarm --json >&-", 1)]
-    [InlineData("explain xyzzy 2>&-", 2)]
-    public async Task A_closed_output_does_not_abort_the_process(string arguments, int exitCode)
+    [InlineData("explain etcd.alarm >&-", 1, "error: cannot print the result: standard output is closed")]
+    [InlineData("explain etcd.alarm --json >&-", 1, "error: cannot print the result: standard output is closed")]
+    [InlineData("explain xyzzy 2>&-", 2, "")]
+    public async Task A_closed_output_does_not_abort_the_process(string arguments, int exitCode, string message)
     {
         using var process = Start("/bin/sh", "-c", $"exec \"$0\" {arguments}", s_program);
+        var error = await process.StandardError.ReadToEndAsync();
         await process.WaitForExitAsync();
 
-        Assert.Equal(exitCode, process.ExitCode);
+        Assert.Equal((exitCode, message), (process.ExitCode, error.Split('\n')[0]));
     }
 
     [Theory]

@@ -6,6 +6,8 @@ namespace Dr.Infrastructure.CommandLine;
 /// <summary>What the user sees of an exception: one message, one next step, one exit code.</summary>
 internal sealed record PrintedError(ErrorCode Code, string Message, string Hint, Exception Cause)
 {
+    private const int BadDescriptor = 9; // EBADF
+
     public static PrintedError Of(Exception exception, bool cancelled) =>
         exception switch
         {
@@ -23,6 +25,13 @@ internal sealed record PrintedError(ErrorCode Code, string Message, string Hint,
                 ErrorCode.Failed,
                 $"a disk of this machine is full: {exception.Message}",
                 "free some disk space, then run the command again",
+                exception
+            ),
+            // .NET reports a closed file descriptor as denied access. Dr opens all others itself, and ignores errors of stderr.
+            UnauthorizedAccessException { InnerException: IOException { HResult: BadDescriptor } } => new PrintedError(
+                ErrorCode.Failed,
+                "cannot print the result: standard output is closed",
+                "to discard the result, redirect it to /dev/null; the command itself may have completed",
                 exception
             ),
             _ => new PrintedError(
