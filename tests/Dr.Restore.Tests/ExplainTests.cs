@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Dr.Application.Runbooks;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Testing.CommandLine;
 
 namespace Dr.Restore.Tests;
@@ -66,6 +67,21 @@ public sealed class ExplainTests : IDisposable
     [InlineData("warning   host.disk-slow node3.example: the disk is slow")]
     public async Task A_code_is_accepted_as_it_is_pasted(string pasted) =>
         Assert.Equal(["host.disk-slow"], Codes(await ExplainAsync(pasted, "--json")));
+
+    [Fact]
+    public async Task Every_code_of_a_list_is_explained_and_a_misspelled_one_is_reported()
+    {
+        const string List = "host.disk-slow@node3,etcd.no-qourum,etcd.alarm,host.disk-slow@node4";
+
+        var text = await ExplainAsync(List);
+
+        Assert.Equal(["host.disk-slow", "etcd.alarm"], Codes(await ExplainAsync(List, "--json")));
+        Assert.Equal(
+            $"{(await ExplainAsync("host.disk-slow")).Out}\n{(await ExplainAsync("etcd.alarm")).Out}",
+            text.Out
+        );
+        Assert.Matches("^warning: 'etcd.no-qourum' .*did you mean etcd.no-quorum", text.Error);
+    }
 
     [Theory]
     [InlineData("zones")]

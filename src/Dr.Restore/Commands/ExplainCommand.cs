@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.RegularExpressions;
 using Dr.Application.Runbooks;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
 using Dr.Restore.Views;
@@ -15,7 +16,7 @@ internal sealed partial class ExplainCommand : DrCommand
 
     private readonly Argument<string> _code = new("CODE")
     {
-        Description = "the code of a finding or an alert, or a prefix such as etcd to list its codes",
+        Description = "codes of findings or alerts, separated by commas, or a prefix such as etcd to list its codes",
         HelpName = "CODE",
     };
 
@@ -42,10 +43,15 @@ internal sealed partial class ExplainCommand : DrCommand
         // A pasted code may have quotes, brackets, an @HOST or the rest of its line around it.
         var text = Hyphen().Replace(typed.ToLowerInvariant(), "-");
         var words = Word().Matches(text).Select(match => match.Value).ToList();
-        if (words.Select(FindingIndex.Find).OfType<FindingEntry>().FirstOrDefault() is { } found)
+        if (words.Distinct().Select(FindingIndex.Find).OfType<FindingEntry>().ToList() is [_, ..] found)
         {
-            var view = ExplanationView.Of([found]);
-            invocation.Write(view, console => WriteEntry(console, view.Entries[0]));
+            foreach (var unknown in words.Except(Codes).Where(ResemblesCode))
+            {
+                invocation.Warn($"'{unknown}' is not a finding code; {HintFor([unknown])}");
+            }
+
+            var view = ExplanationView.Of(found);
+            invocation.Write(view, console => WriteEntries(console, view));
         }
         else if (words is [var prefix] && Prefixes.Contains(prefix))
         {
@@ -60,13 +66,25 @@ internal sealed partial class ExplainCommand : DrCommand
         return Task.FromResult<ErrorCode?>(null);
     }
 
-    private static void WriteEntry(IAnsiConsole console, ExplanationView.Entry entry) =>
-        console.Facts(
-            ("code", entry.Code),
-            ("meaning", entry.Meaning),
-            ("action", entry.Action),
-            ("runbook", entry.Runbook)
-        );
+    private static bool ResemblesCode(string word) => word.Split('.') is [var prefix, _] && Prefixes.Contains(prefix);
+
+    private static void WriteEntries(IAnsiConsole console, ExplanationView view)
+    {
+        foreach (var (index, entry) in view.Entries.Index())
+        {
+            if (index > 0)
+            {
+                console.WriteLine();
+            }
+
+            console.Facts(
+                ("code", entry.Code),
+                ("meaning", entry.Meaning),
+                ("action", entry.Action),
+                ("runbook", entry.Runbook)
+            );
+        }
+    }
 
     private static void WriteList(IAnsiConsole console, ExplanationView view) =>
         console.Facts([.. view.Entries.Select(entry => (entry.Code, entry.Meaning))]);

@@ -3,7 +3,7 @@ using Dr.Application.Runbooks;
 
 namespace Dr.Restore.Views;
 
-/// <summary>The result of <c>explain --json</c>: one entry for a code, or all entries of a prefix.</summary>
+/// <summary>The result of <c>explain --json</c>: one entry for each code, or all entries of a prefix.</summary>
 internal sealed partial record ExplanationView(IReadOnlyList<ExplanationView.Entry> Entries)
 {
     public static ExplanationView Of(IEnumerable<FindingEntry> entries) =>
