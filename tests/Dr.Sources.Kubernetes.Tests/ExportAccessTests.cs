@@ -1,5 +1,7 @@
 using System.Text;
+using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.LiveCluster.Rebuild;
 using Dr.Sources.Kubernetes.Capture;
 using Dr.Testing.Servers;
 
@@ -59,6 +61,46 @@ public sealed class ExportAccessTests(SharedApiServer shared) : IClassFixture<Sh
         Assert.NotEqual("", uid);
         Assert.Equal(uid, ObjectOptions.Identity.Of(exported.Report.Facts));
         Assert.Equal(uid, inspection.ClusterUid);
+    }
+
+    [Fact]
+    public async Task The_check_reports_a_webhook_exemption_until_it_is_removed()
+    {
+        const string Guard = """
+            apiVersion: admissionregistration.k8s.io/v1
+            kind: MutatingWebhookConfiguration
+            metadata: {name: left-exempt}
+            webhooks:
+              - name: guard.example.org
+                admissionReviewVersions: [v1]
+                sideEffects: None
+                clientConfig: {service: {namespace: policy, name: absent}}
+                matchConditions: [{name: own, expression: "true"}]
+            """;
+        var server = await shared.GetAsync();
+        var admin = Clusters.Options(server.Kubeconfig);
+        await server.ApplyAsync(Guard, Cancellation);
+        using var client = await Clusters.ConnectAsync(admin);
+        var exemption = new WebhookExemption(client);
+
+        await exemption.BeginAsync([], "system:bootstrappers", Cancellation);
+        var left = await ReportedAsync();
+        await exemption.EndAsync(Cancellation);
+
+        var finding = Assert.Single(left);
+        Assert.Equal((Severity.Warning, "kubeadm.webhook-suspended"), (finding.Severity, finding.Code));
+        Assert.Contains(
+            "kubectl edit mutatingwebhookconfigurations left-exempt",
+            finding.Hint,
+            StringComparison.Ordinal
+        );
+        Assert.Empty(await ReportedAsync());
+        (await server.KubectlAsync(["delete", "mutatingwebhookconfiguration/left-exempt"], Cancellation)).Succeeded();
+
+        async Task<IEnumerable<Finding>> ReportedAsync() =>
+            (await ListPermissions.RunAsync(admin, TimeProvider.System, Cancellation)).Findings.Where(finding =>
+                finding.Subject == "left-exempt"
+            );
     }
 
     public void Dispose() => _fixture.Dispose();

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 
 namespace Dr.LiveCluster.Rebuild;
@@ -9,7 +10,7 @@ namespace Dr.LiveCluster.Rebuild;
 /// namespaces that the webhooks depend on. Pods and other new objects in the remaining namespaces still need the webhooks.
 /// </summary>
 /// <remarks>The condition has a fixed name, so the cluster itself records what is left to undo.</remarks>
-internal sealed class WebhookExemption(ApiClient api)
+public sealed class WebhookExemption(ApiClient api)
 {
     private const string ConditionName = "dr-restore";
     private const string Conditions = "matchConditions";
@@ -70,6 +71,23 @@ internal sealed class WebhookExemption(ApiClient api)
     }
 
     public Task EndAsync(CancellationToken cancellationToken) => SetAsync(null, cancellationToken);
+
+    /// <summary>Reports the exemptions of a restore that has not ended.</summary>
+    public async Task<IReadOnlyList<Finding>> FindLeftAsync(CancellationToken cancellationToken) =>
+        [
+            .. from configuration in await ListConfigurationsAsync(cancellationToken)
+            where configuration.Content.ListAt("webhooks").SelectMany(hook => hook.ListAt(Conditions)).Any(IsExemption)
+            let name = configuration.Name
+            select new Finding(
+                Severity.Warning,
+                Codes.Kubeadm.WebhookSuspended,
+                name.Name,
+                $"a restore that has not ended left an exemption in {name.Name}: some requests bypass its webhooks",
+                $"resume the restore, or remove the match condition {ConditionName} with `kubectl edit {name.Type.Plural} {name.Name}`"
+            ),
+        ];
+
+    private static bool IsExemption(JsonNode? condition) => condition.TextAt("name") == ConditionName;
 
     // The webhook is called if this is true.
     private static string Expression(IReadOnlyList<string> spaces, string bootstrapGroup)
@@ -133,7 +151,7 @@ internal sealed class WebhookExemption(ApiClient api)
         JsonArray conditions =
         [
             .. hook.ListAt(Conditions)
-                .Where(condition => condition.TextAt("name") != ConditionName)
+                .Where(condition => !IsExemption(condition))
                 .Select(condition => condition!.DeepClone()),
         ];
         if (expression is not null)
@@ -164,4 +182,4 @@ internal sealed class WebhookExemption(ApiClient api)
 }
 
 /// <param name="Namespace">Of its Service; null if it has a URL instead. The same for <paramref name="Service"/>.</param>
-internal sealed record Webhook(string Configuration, string Name, string? Namespace, string? Service);
+public sealed record Webhook(string Configuration, string Name, string? Namespace, string? Service);

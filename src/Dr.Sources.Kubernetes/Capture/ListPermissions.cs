@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.LiveCluster.Rebuild;
 
 namespace Dr.Sources.Kubernetes.Capture;
 
@@ -10,7 +11,7 @@ namespace Dr.Sources.Kubernetes.Capture;
 /// <param name="Findings">Problems that do not prevent an export.</param>
 internal sealed record AccessFacts(string Version, string? ClusterUid, int Types, IReadOnlyList<Finding> Findings);
 
-/// <summary>Checks whether an account can list every exported type, and whether it may read Secrets. Reads no object data.</summary>
+/// <summary>Checks whether an account can list every exported type, whether it may read Secrets, and what a restore left behind.</summary>
 internal static class ListPermissions
 {
     private const int AtOnce = 8;
@@ -52,6 +53,9 @@ internal static class ListPermissions
             [
                 .. plan.Down.Select(ExportGaps.OfApi),
                 .. ordered.Select(refusal => ExportGaps.OfType(refusal.Type, refusal.Refusal)),
+                .. ordered.Exists(refusal => refusal.Type.Group == ApiTypes.ValidatingWebhooks.Group)
+                    ? []
+                    : await new WebhookExemption(client).FindLeftAsync(cancellationToken),
                 .. maySecrets ? [MayReadSecrets(client)] : Array.Empty<Finding>(),
             ]
         );
