@@ -3,18 +3,18 @@
 # PostgreSQL: the time against `pg_basebackup | zstd | age`, the longest transaction, and what a change of 1 % of the rows adds to the store.
 # With --proof, only its proof, against a script with `restic restore`, `pg_ctl` and `pg_amcheck`.
 # MariaDB: the longest transaction. Each timed backup is a first one, and includes creating the repository.
-# Usage: bench/databases.sh [--proof] [--size MIB] [ROUNDS]    default 3; needs root. Nothing else should run meanwhile.
+# Usage: bench/databases.sh [--proof] [--size MIB] [ROUNDS]    default 5; needs root. Nothing else should run meanwhile.
 #   --size  of each database; default 2048
 # DR_PROGRAMS names a folder with both programs; without it the release is built.
 
-# shellcheck source=eng/lib.sh
-source "$(dirname "${BASH_SOURCE[0]}")/../eng/lib.sh"
+# shellcheck source=bench/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 USAGE="use: bench/databases.sh [--proof] [--size MIB] [ROUNDS]"
 SIZE=2048 ONLY_PROOF=
 [ "${1:-}" != --proof ] || { ONLY_PROOF=yes && shift; }
 [ "${1:-}" != --size ] || { SIZE="${2:-}" && shift $(($# > 1 ? 2 : 1)); }
-ROUNDS="${1:-3}"
+ROUNDS="${1:-5}"
 [[ "$SIZE" =~ ^[1-9][0-9]*$ ]] || fail "'$SIZE' is not a size in MiB" "$USAGE"
 [[ "$ROUNDS" =~ ^[1-9][0-9]*$ ]] || fail "'$ROUNDS' is not a number of rounds" "$USAGE"
 "$DR_ROOT/eng/packages.sh" tests
@@ -36,7 +36,6 @@ in_lab() { step "$*" "read the error above" "$LAB" exec "$@"; }
 dr() { in_lab "$PROGRAMS/dr-$1" "${@:2}"; }
 postgres_sql() { "$LAB" exec psql -XAtq -v ON_ERROR_STOP=1 <<<"$1"; }
 mariadb_sql() { "$LAB" kubectl exec -i mariadb -- mariadb -u root -pbench -NB <<<"$1"; }
-seconds_since() { awk -v from="$1" -v to="$EPOCHREALTIME" 'BEGIN { printf "%.1f", to - from }'; }
 stored() { du -sb store/prod | cut -f1; }
 
 with_dr() { dr service backup prod; }
@@ -46,8 +45,8 @@ with_pipeline() {
   in_lab bash -o pipefail -c "pg_basebackup -D - -Ft -X fetch -c fast | zstd -q | age -r $RECIPIENT >base.tar.zst.age && sync base.tar.zst.age"
 }
 
-# The load alone, for as long as Dr's last backup took.
-without_backup() { sleep "${took[with_dr]}"; }
+# The load alone, for as long as Dr's backup takes.
+without_backup() { sleep "$(median with_dr)"; }
 
 # configure CLAIM: only that volume is captured.
 configure() {
@@ -103,7 +102,7 @@ stop_mariadb_load() {
   milliseconds="$(<longest)"
 }
 
-# measure ENGINE CONTENDER: sets the contender's seconds in `took`, and the milliseconds of the longest transaction in `longest`.
+# measure ENGINE CONTENDER: records the contender's seconds, and the milliseconds of the longest transaction.
 measure() {
   local started
   rm -rf store/prod state base.tar.zst.age
@@ -113,10 +112,10 @@ measure() {
   sleep 3
   started="$EPOCHREALTIME"
   "$2"
-  took[$2]="$(seconds_since "$started")"
+  record "$2" "$(seconds_since "$started")"
   sleep 3
   "stop_$1_load"
-  longest[$2]="$milliseconds"
+  record "longest $2" "$milliseconds"
   [ "$2" != with_dr ] || require_consistent
 }
 
@@ -132,17 +131,19 @@ create_site() {
   "$LAB" kubectl wait --for=condition=Ready pod/postgres pod/mariadb --timeout=300s
 }
 
+print_longest() {
+  local contender
+  for contender; do printf 'longest transaction, %s: %s ms\n' "$contender" "$(median "longest $contender")"; done
+}
+
 compare_postgres() {
   local round turn contenders=(with_dr with_pipeline)
-  printf '| round | Dr | pg_basebackup, zstd and age | ratio | longest transaction: Dr | pg_basebackup | no backup |\n'
-  printf '| --- | --- | --- | --- | --- | --- | --- |\n'
   for round in $(seq "$ROUNDS"); do
     for turn in 0 1; do measure postgres "${contenders[(round + turn) % 2]}"; done
     measure postgres without_backup
-    printf '| %d | %s s | %s s | %s | %d ms | %d ms | %d ms |\n' "$round" "${took[with_dr]}" "${took[with_pipeline]}" \
-      "$(awk "BEGIN { printf \"%.2f\", ${took[with_dr]} / ${took[with_pipeline]} }")" \
-      "${longest[with_dr]}" "${longest[with_pipeline]}" "${longest[without_backup]}"
   done
+  compare "${contenders[@]}"
+  print_longest "${contenders[@]}" without_backup
 }
 
 # change_one_percent WHEN: without load, and after a vacuum, which would otherwise change pages all over the table.
@@ -177,31 +178,31 @@ prove_with_script() { step "the script" "read the error above" "$DR_ROOT/bench/c
 compare_proofs() {
   local round turn contender started contenders=(prove_with_dr prove_with_script)
   "$LAB" down
-  printf '| round | proof by Dr | of that, the database | restic, pg_ctl and pg_amcheck | ratio |\n| --- | --- | --- | --- | --- |\n'
   for round in $(seq 0 "$ROUNDS"); do
+    [ "$round" != 1 ] || results=()
     for turn in 0 1; do
       contender="${contenders[(round + turn) % 2]}"
       sync
       started="$EPOCHREALTIME"
       "$contender"
-      took[$contender]="$(seconds_since "$started")"
+      record "$contender" "$(seconds_since "$started")"
     done
-    [ "$round" = 0 ] || printf '| %d | %s s | %s s | %s s | %s |\n' "$round" "${took[prove_with_dr]}" "$(database_step)" "${took[prove_with_script]}" \
-      "$(awk "BEGIN { printf \"%.2f\", ${took[prove_with_dr]} / ${took[prove_with_script]} }")"
+    record database "$(database_step)"
   done
+  compare "${contenders[@]}"
+  printf "of Dr's time, the database: %s s\n" "$(median database)"
 }
 
 measure_mariadb() {
-  local round
-  printf '| round | Dr on MariaDB | longest transaction: Dr | no backup |\n| --- | --- | --- | --- |\n'
-  for round in $(seq "$ROUNDS"); do
+  results=()
+  for _ in $(seq "$ROUNDS"); do
     measure mariadb with_dr
     measure mariadb without_backup
-    printf '| %d | %s s | %d ms | %d ms |\n' "$round" "${took[with_dr]}" "${longest[with_dr]}" "${longest[without_backup]}"
   done
+  printf 'Dr on MariaDB: %s s\n' "$(median with_dr)"
+  print_longest with_dr without_backup
 }
 
-declare -A took longest
 trap '"$LAB" down' EXIT
 "$LAB" down
 rm -rf "$WORK"

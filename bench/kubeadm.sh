@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Times the rebuild of five kubeadm control planes until every API server is ready: Dr against contenders/kubeadm-by-hand.sh.
-# Usage: bench/kubeadm.sh [ROUNDS]    default 3; needs root, and about three minutes a round. Nothing else should run meanwhile.
+# Usage: bench/kubeadm.sh [ROUNDS]    default 5; needs root, and about three minutes a round. Nothing else should run meanwhile.
 # DR_PROGRAMS names a folder with both programs; without it the release is built.
 
-# shellcheck source=eng/lib.sh
-source "$(dirname "${BASH_SOURCE[0]}")/../eng/lib.sh"
+# shellcheck source=bench/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-ROUNDS="${1:-3}"
+ROUNDS="${1:-5}"
 [[ "$ROUNDS" =~ ^[1-9][0-9]*$ ]] || fail "'$ROUNDS' is not a number of rounds" "use: bench/kubeadm.sh [ROUNDS]"
 [ -n "${DR_PROGRAMS:-}" ] || "$DR_ROOT/eng/release.sh"
 PROGRAMS="${DR_PROGRAMS:-$DR_ROOT/artifacts/release/dr}"
@@ -25,21 +25,21 @@ empty_machines() {
 
 # Each contender prints its seconds.
 by_hand() {
-  local started=$SECONDS
+  local started=$EPOCHREALTIME
   step "the restore by hand" "read the error above" "$DR_ROOT/bench/contenders/kubeadm-by-hand.sh" point/etcd/snapshot.db point/kubeadm/keys.tar "${PLANES[@]}"
-  echo $((SECONDS - started))
+  seconds_since "$started"
 }
 
 # The run is killed at that point: joining the nodes and verifying the cluster have no counterpart in the script.
 with_dr() {
-  local started=$SECONDS run
+  local started=$EPOCHREALTIME run
   "$LAB" exec "$PROGRAMS/dr-restore" run latest --inventory inventory.yaml --yes >run.log 2>&1 &
   run=$!
   until grep -q ' end kubeadm/api-servers 5 of 5' run.log; do
     kill -0 "$run" 2>/dev/null || fail "the restore ended before all API servers were ready" "read $WORK/run.log"
     sleep 0.2
   done
-  echo $((SECONDS - started))
+  seconds_since "$started"
   kill -KILL "$run"
   wait "$run" 2>/dev/null || true
 }
@@ -58,14 +58,13 @@ dr restore inventory latest --control-planes 10.78.0.11,10.78.0.12,10.78.0.13,10
 # The inventory keeps the cluster's worker, which the script does not restore.
 sed -i '/roles: \[worker\]/d' inventory.yaml
 
-declare -A took
-printf '| round | Dr | script | ratio |\n| --- | --- | --- | --- |\n'
+contenders=(by_hand with_dr)
 for round in $(seq "$ROUNDS"); do
-  order=(by_hand with_dr)
-  [ $((round % 2)) = 1 ] || order=(with_dr by_hand)
-  for contender in "${order[@]}"; do
+  for turn in 0 1; do
+    contender="${contenders[(round + turn) % 2]}"
     empty_machines
-    took[$contender]="$("$contender")"
+    seconds="$("$contender")"
+    record "$contender" "$seconds"
   done
-  awk -v round="$round" -v dr="${took[with_dr]}" -v script="${took[by_hand]}" 'BEGIN { printf "| %d | %d s | %d s | %.2f |\n", round, dr, script, dr / script }'
 done
+compare with_dr by_hand

@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
 # Times the backup of one volume with 1 GiB in 10,000 files in the kubeadm lab: Dr against plain restic on the node.
 # Plain restic writes to another machine over SFTP, and to the node's own disk. Each first backup includes creating the repository.
-# Usage: bench/volumes.sh [--csi] [ROUNDS]    default 3; needs root. Nothing else should run meanwhile.
+# Usage: bench/volumes.sh [--csi] [ROUNDS]    default 5; needs root. Nothing else should run meanwhile.
 #   --csi  a volume of the tests' CSI driver instead of a local one
 # DR_PROGRAMS names a folder with both programs; without it the release is built.
 
-# shellcheck source=eng/lib.sh
-source "$(dirname "${BASH_SOURCE[0]}")/../eng/lib.sh"
+# shellcheck source=bench/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 CSI=""
 [ "${1:-}" != --csi ] || { CSI=yes && shift; }
-ROUNDS="${1:-3}"
+ROUNDS="${1:-5}"
 [[ "$ROUNDS" =~ ^[1-9][0-9]*$ ]] || fail "'$ROUNDS' is not a number of rounds" "use: bench/volumes.sh [--csi] [ROUNDS]"
 "$DR_ROOT/eng/restic.sh"
 [ -n "${DR_PROGRAMS:-}" ] || "$DR_ROOT/eng/release.sh"
@@ -37,7 +37,7 @@ timed() {
   sync
   started="$EPOCHREALTIME"
   "$@" >&2
-  awk -v from="$started" -v to="$EPOCHREALTIME" 'BEGIN { printf "%.1f", to - from }'
+  seconds_since "$started"
 }
 
 clear_all() {
@@ -90,18 +90,16 @@ on 1 "for d in \$(seq 100); do mkdir $DATA/\$d; head -c $((100 * FILE_BYTES)) /d
 # This also puts restic on the node, for all contenders.
 with_dr
 
-declare -A took
 contenders=(with_dr over_sftp on_disk)
-printf '| round | Dr | restic over SFTP | ratio | restic to local disk | ratio |\n| --- | --- | --- | --- | --- | --- |\n'
 for round in $(seq "$ROUNDS"); do
   for turn in 0 1 2; do
     contender="${contenders[(round + turn) % 3]}"
     clear_all
-    took[$contender]="$(timed "$contender")"
+    seconds="$(timed "$contender")"
+    record "$contender" "$seconds"
   done
-  awk -v round="$round" -v dr="${took[with_dr]}" -v sftp="${took[over_sftp]}" -v disk="${took[on_disk]}" \
-    'BEGIN { printf "| %d | %.1f s | %.1f s | %.2f | %.1f s | %.2f |\n", round, dr, sftp, dr / sftp, disk, dr / disk }'
 done
+compare "${contenders[@]}"
 
 clear_all
 with_dr

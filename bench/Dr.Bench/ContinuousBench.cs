@@ -181,27 +181,30 @@ internal sealed class ContinuousBench(BenchSettings settings, TimeProvider clock
         }
     }
 
+    /// <returns>The median seconds.</returns>
     private async Task<double> FetchAsync(string[] moment, CancellationToken cancellationToken)
     {
-        _site.ClearScratch();
-        string[] line =
-        [
-            settings.Restore,
-            "fetch",
-            "latest",
-            "--to",
-            _site.Environment["SCRATCH"],
-            "--config",
-            _site.Configuration,
-            .. moment,
-        ];
-        return (
-            await _site.Measured.RunAsync(
-                new Command("dr-restore fetch", "", line),
-                _site.Environment,
-                [],
-                cancellationToken
-            )
-        ).Wall;
+        var command = new Command(
+            "dr-restore fetch",
+            "",
+            [
+                settings.Restore,
+                "fetch",
+                "latest",
+                "--to",
+                _site.Environment["SCRATCH"],
+                "--config",
+                _site.Configuration,
+                .. moment,
+            ]
+        );
+        var seconds = new List<double>();
+        while (seconds.Count < settings.Rounds)
+        {
+            _site.ClearScratch();
+            seconds.Add((await _site.Measured.RunAsync(command, _site.Environment, [], cancellationToken)).Wall);
+        }
+
+        return Statistics.Median(seconds);
     }
 }

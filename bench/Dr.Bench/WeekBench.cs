@@ -113,7 +113,7 @@ internal sealed class WeekBench(BenchSettings settings, TimeProvider clock)
         foreach (var line in lines)
         {
             var (remote, local, requests) = (new List<double>(), new List<double>(), new RequestCount());
-            for (var round = 0; round < Math.Min(settings.Rounds, 3); round++)
+            for (var round = 0; round < settings.Rounds; round++)
             {
                 requests = await bucket.CountAsync(
                     async () => remote.Add(await TimeAsync(line, _site.Configuration)),

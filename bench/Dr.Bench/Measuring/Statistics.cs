@@ -16,8 +16,4 @@ internal static class Statistics
         var sorted = values.Order().ToArray();
         return sorted[Math.Clamp((int)Math.Ceiling(share * sorted.Length) - 1, 0, sorted.Length - 1)];
     }
-
-    /// <summary>The median of the per-round ratios, which cancels out drift between rounds.</summary>
-    public static double MedianRatio(IEnumerable<double> ours, IEnumerable<double> theirs) =>
-        Median(ours.Zip(theirs, (mine, reference) => mine / reference));
 }

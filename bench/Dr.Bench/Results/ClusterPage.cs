@@ -59,12 +59,7 @@ internal static class ClusterPage
 
     private static IEnumerable<Target> Targets(ClusterFigures figures) =>
         [
-            new(
-                "restore: wall time vs. the manual procedure",
-                Results.Targets.Ratio(figures.Restores, ClusterComparison.Ours, ClusterComparison.ByHand),
-                0.5,
-                "×"
-            ),
+            Target.Against(figures.Restores, ClusterComparison.Ours, ClusterComparison.ByHand, 0.5),
             new(
                 "error of the plan's estimate (worst round)",
                 // A missing estimate counts as an error of 100 %.

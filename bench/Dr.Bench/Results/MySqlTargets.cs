@@ -17,9 +17,9 @@ internal static class MySqlTargets
             ? []
             :
             [
-                Against(all, Backup, DumpComparison.Pipeline, 0.6),
-                Against(all, Backup, DumpComparison.Compressed, 0.25),
-                Against(all, Backup, DumpComparison.Plain, 2.0),
+                Target.Against(all, Backup, DumpComparison.Pipeline, 0.6),
+                Target.Against(all, Backup, DumpComparison.Compressed, 0.25),
+                Target.Against(all, Backup, DumpComparison.Plain, 2.0),
             ];
 
     private static IEnumerable<Target> Loads(IReadOnlyList<Measurement> all) =>
@@ -27,12 +27,9 @@ internal static class MySqlTargets
             ? []
             :
             [
-                Against(all, LoadComparison.Ours, LoadComparison.Pipeline, 0.45),
-                Against(all, LoadComparison.Ours, LoadComparison.Loader, 1.0),
+                Target.Against(all, LoadComparison.Ours, LoadComparison.Pipeline, 0.45),
+                Target.Against(all, LoadComparison.Ours, LoadComparison.Loader, 0.9),
             ];
-
-    private static Target Against(IReadOnlyList<Measurement> all, string ours, string theirs, double reach) =>
-        new($"{ours}: wall time vs. {theirs}", Targets.Ratio(all, ours, theirs), reach, "×");
 
     private static IEnumerable<Target> Memory(MySqlFigures figures) =>
         new[] { (Backup, figures.Dumps), (LoadComparison.Ours, figures.Loads) }

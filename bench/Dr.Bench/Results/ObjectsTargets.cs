@@ -13,16 +13,13 @@ internal static class ObjectsTargets
         [
             .. figures.Exports.Count == 0
                 ? []
-                : new[] { Against(figures.Exports, Backup, ExportComparison.Kubectl, 0.35) },
+                : new[] { Target.Against(figures.Exports, Backup, ExportComparison.Kubectl, 0.35) },
             .. figures.Loads.Count == 0
                 ? []
-                : new[] { Against(figures.Loads, ApplyComparison.Ours, ApplyComparison.Kubectl, 0.4) },
+                : new[] { Target.Against(figures.Loads, ApplyComparison.Ours, ApplyComparison.Kubectl, 0.4) },
             .. Memory(figures.Exports, Backup),
             .. Memory(figures.Loads, ApplyComparison.Ours),
         ];
-
-    private static Target Against(IReadOnlyList<Measurement> all, string ours, string theirs, double reach) =>
-        new($"{ours}: wall time vs. {theirs}", Targets.Ratio(all, ours, theirs), reach, "×");
 
     private static IEnumerable<Target> Memory(IReadOnlyList<Measurement> all, string ours) =>
         all.Count == 0

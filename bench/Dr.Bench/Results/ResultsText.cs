@@ -26,7 +26,7 @@ internal sealed class ResultsText
         {
             _text.Append(
                 CultureInfo.InvariantCulture,
-                $"Repeated measurements are the median of {rounds} rounds. Ratios are the median of the per-round ratios.\n"
+                $"Repeated measurements are the median of {rounds} rounds. A ratio is that of the medians, with the range of the single rounds in parentheses.\n"
             );
         }
 
@@ -86,7 +86,7 @@ internal sealed class ResultsText
             $"{Statistics.Median(rounds.Select(round => round.ServerCpu)):0.00}",
             $"{Statistics.Median(rounds.Select(round => round.PeakMiB)):0}",
             $"{Statistics.Median(rounds.Select(round => round.Bytes / 1048576.0)):0}",
-            name == ours ? "" : $"{Targets.Ratio(all, ours, name):0.00}",
+            name == ours ? "" : $"{Ratio.OfWallTimes(all, ours, name)}",
         ];
     }
 }

@@ -16,43 +16,24 @@ internal static class Targets
             .. Latencies(figures.Latencies),
         ];
 
-    private static IEnumerable<Target> Captures(IReadOnlyList<Measurement> all)
-    {
-        if (all.Count > 0)
-        {
-            yield return new(
-                "backup: wall time vs. the pipeline",
-                Ratio(all, Ours, CaptureComparison.Pipeline),
-                0.85,
-                "×"
-            );
-            yield return new(
-                "backup: wall time vs. the careful script",
-                Ratio(all, Ours, CaptureComparison.Careful),
-                0.5,
-                "×"
-            );
-            yield return new(
-                "backup: wall time vs. etcdctl alone (aim)",
-                Ratio(all, Ours, CaptureComparison.Floor),
-                1.3,
-                "×"
-            );
-        }
-    }
+    private static IEnumerable<Target> Captures(IReadOnlyList<Measurement> all) =>
+        all.Count == 0
+            ? []
+            :
+            [
+                Target.Against(all, Ours, CaptureComparison.Pipeline, 0.85),
+                Target.Against(all, Ours, CaptureComparison.Careful, 0.5),
+                Target.Against(all, Ours, CaptureComparison.Floor, 1.3),
+            ];
 
-    private static IEnumerable<Target> Restores(IReadOnlyList<Measurement> all)
-    {
-        if (all.Count > 0)
-        {
-            yield return new(
-                "restore: wall time vs. one member at a time",
-                Ratio(all, "dr-restore run", RestoreComparison.InTurn),
-                0.6,
-                "×"
-            );
-        }
-    }
+    private static IEnumerable<Target> Restores(IReadOnlyList<Measurement> all) =>
+        all.Count == 0
+            ? []
+            :
+            [
+                Target.Against(all, "dr-restore run", RestoreComparison.InTurn, 0.6),
+                Target.Against(all, "dr-restore run", RestoreComparison.AtOnce, 0.9),
+            ];
 
     private static IEnumerable<Target> Memory(Figures figures)
     {
@@ -72,17 +53,11 @@ internal static class Targets
     {
         if (all.Count > 0)
         {
-            var ratio = Statistics.MedianRatio(P99(Ours), P99(CaptureComparison.Floor));
+            var ratio = Ratio.Of(P99(Ours), P99(CaptureComparison.Floor)).OfMedians;
             yield return new("put latency p99 during a capture: Dr vs. etcdctl", ratio, 1.2, "×");
         }
 
         IEnumerable<double> P99(string contender) =>
             all.Where(round => round.Contender == contender).OrderBy(round => round.Round).Select(round => round.P99);
     }
-
-    public static double Ratio(IReadOnlyList<Measurement> all, string ours, string reference) =>
-        Statistics.MedianRatio(Walls(all, ours), Walls(all, reference));
-
-    private static IEnumerable<double> Walls(IReadOnlyList<Measurement> all, string contender) =>
-        all.Where(round => round.Contender == contender).OrderBy(round => round.Round).Select(round => round.Wall);
 }

@@ -45,7 +45,7 @@ internal sealed class BusyPage(BenchSettings settings, BenchEnvironment environm
     }
 
     public static double Slower(IReadOnlyList<BusyRound> rounds) =>
-        (Statistics.MedianRatio(rounds.Select(round => round.Busy), rounds.Select(round => round.Quiet)) - 1) * 100;
+        (Ratio.Of(rounds.Select(round => round.Busy), rounds.Select(round => round.Quiet)).OfMedians - 1) * 100;
 
     private async Task<(double Seconds, double PerSecond)> BackUpHammeredAsync(
         ServiceProcess service,
