@@ -93,6 +93,8 @@ public sealed class ToolFolder(ProofOptions options)
             {
                 await file.WriteAsync(buffer.AsMemory(0, count), cancellationToken);
             }
+
+            file.Flush(flushToDisk: true);
         }
 
         File.SetUnixFileMode(

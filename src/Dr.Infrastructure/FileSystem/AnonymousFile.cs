@@ -1,4 +1,5 @@
 using Dr.Errors;
+using Dr.Infrastructure.Hosts;
 using Microsoft.Win32.SafeHandles;
 
 namespace Dr.Infrastructure.FileSystem;
@@ -45,22 +46,11 @@ public sealed class AnonymousFile : IDisposable
 
     private static FileStream Open(string folder, string name)
     {
-        const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        Directory.CreateDirectory(folder, Owner | UnixFileMode.UserExecute);
+        Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         // A name is left over only if the process dies between these two calls, and the file is then empty.
         // The counter keeps concurrently created files apart.
         var path = System.IO.Path.Combine(folder, $"{name}-{Interlocked.Increment(ref s_made)}");
-        var file = new FileStream(
-            path,
-            new FileStreamOptions
-            {
-                Mode = FileMode.Create,
-                Access = FileAccess.ReadWrite,
-                Share = FileShare.ReadWrite,
-                BufferSize = 128 << 10,
-                UnixCreateMode = Owner,
-            }
-        );
+        var file = LocalFiles.CreateReadable(path);
         File.Delete(path);
         return file;
     }

@@ -8,31 +8,27 @@ public static partial class LocalFiles
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    /// <summary>A new file that only its owner can read.</summary>
+    /// <summary>A new file that only its owner can read. It replaces any file of that name.</summary>
     public static FileStream Create(string path) =>
-        new(
+        Create(
             path,
-            new FileStreamOptions
+            new()
             {
-                Mode = FileMode.Create,
                 Access = FileAccess.Write,
-                Share = FileShare.Read,
                 BufferSize = 0,
                 Options = FileOptions.Asynchronous,
-                UnixCreateMode = OwnerOnly,
             }
         );
 
-    /// <summary>As <see cref="Create"/>, but buffered and also readable.</summary>
+    /// <summary>As <see cref="Create(string)"/>, but buffered and also readable.</summary>
     public static FileStream CreateReadable(string path) =>
-        new(
+        Create(
             path,
-            new FileStreamOptions
+            new()
             {
-                Mode = FileMode.Create,
                 Access = FileAccess.ReadWrite,
+                Share = FileShare.ReadWrite,
                 BufferSize = 128 << 10,
-                UnixCreateMode = OwnerOnly,
             }
         );
 
@@ -71,6 +67,15 @@ public static partial class LocalFiles
         }
 
         return times;
+    }
+
+    // FileMode.Create truncates even a new file. ext4 and XFS then write all of it to disk when it is closed, which takes a second
+    // for each GiB, although most of these files are temporary.
+    private static FileStream Create(string path, FileStreamOptions options)
+    {
+        File.Delete(path);
+        (options.Mode, options.UnixCreateMode) = (FileMode.CreateNew, OwnerOnly);
+        return new FileStream(path, options);
     }
 
     [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]

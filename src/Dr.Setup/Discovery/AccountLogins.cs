@@ -76,7 +76,6 @@ internal sealed class AccountLogins(ApiClient administrator, string scratch)
         var path = Path.Combine(scratch, "trial.kubeconfig");
         try
         {
-            File.Delete(path);
             await using (var file = LocalFiles.Create(path))
             {
                 await file.WriteAsync(Encoding.UTF8.GetBytes(kubeconfig), cancellationToken);

@@ -117,7 +117,6 @@ public sealed class RescueKitWriter(DrConfiguration configuration, ProgramEnviro
     private void WriteTar(string file, List<(string Name, string Text)> entries)
     {
         var partial = $"{file}.new";
-        File.Delete(partial);
         using (var stream = LocalFiles.Create(partial))
         {
             using (var tar = new TarWriter(stream, TarEntryFormat.Ustar, leaveOpen: true))

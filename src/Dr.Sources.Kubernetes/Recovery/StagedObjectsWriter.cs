@@ -61,6 +61,10 @@ internal sealed class StagedObjectsWriter(ObjectsInventory inventory)
                 cancellationToken.ThrowIfCancellationRequested();
                 Put(stored, output, notes);
             }
+
+            // A resumed run reads this file, also after a power failure.
+            await output.FlushAsync(cancellationToken);
+            plain.Flush(flushToDisk: true);
         }
 
         Cycles = StagedOrder.Write(noted, StagedObjects.NamesIn(folder), ComesAlong);
