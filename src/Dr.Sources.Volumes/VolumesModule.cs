@@ -68,7 +68,7 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
 
     /// <summary>One line for each database on the volumes of dr.yaml: where it is, and how it will be copied. Needs no store.</summary>
     /// <exception cref="DrException">The API server cannot be reached, or refuses.</exception>
-    public static async Task<IReadOnlyList<string>> ListDatabasesAsync(
+    public static async Task<CheckReport> CheckDatabasesAsync(
         SourceContext context,
         CancellationToken cancellationToken
     )
@@ -80,7 +80,7 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
             await new DatabaseCheck(options, survey, context, list).RunAsync(cancellationToken);
         }
 
-        return [.. list.Report.Items.Select(item => $"{item.Subject}: {item.Text}")];
+        return list.Report;
     }
 
     public ISharedData SharedData(SourceStorage storage) => new SnapshotPruning(tools, storage);

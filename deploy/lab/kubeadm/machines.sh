@@ -75,7 +75,8 @@ power_on() {
   # shellcheck disable=SC2016 # why: the new shell expands them
   setsid sh -c 'for group in $0; do echo $$ >"$group/cgroup.procs" || exit; done; exec "$@"' "$groups" \
     nsenter --net="/run/netns/$LAB" systemd-nspawn --quiet --register=no --keep-unit -D "$folder/root" --machine="$node" \
-    --network-bridge=br0 --resolv-conf=off --system-call-filter=@keyring --bind="$folder/containerd:/var/lib/containerd" \
+    --network-bridge=br0 --resolv-conf=off --bind="$folder/containerd:/var/lib/containerd" \
+    --system-call-filter='@keyring landlock_create_ruleset landlock_add_rule landlock_restrict_self' \
     --bind="$folder/kubelet:/var/lib/kubelet" --bind-ro="$BUILT/images:/mnt/images" -b >"$folder/console.log" 2>&1 </dev/null &
   echo "$! $(born_of "$!")" >"$folder/process"
   disown

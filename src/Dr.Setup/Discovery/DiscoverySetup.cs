@@ -188,7 +188,9 @@ public sealed class DiscoverySetup(
         try
         {
             var context = configuration.ContextOf(configuration.Clusters[0], [], environment, progress);
-            return await VolumesModule.ListDatabasesAsync(context, cancellationToken);
+            var check = await VolumesModule.CheckDatabasesAsync(context, cancellationToken);
+            gaps.AddRange(check.Findings.Select(finding => $"{finding.Subject}: {finding.Message}; {finding.Hint}."));
+            return [.. check.Items.Select(item => $"{item.Subject}: {item.Text}")];
         }
         catch (DrException exception) when (exception.Code != ErrorCode.Cancelled)
         {
