@@ -12,7 +12,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 packages_for() {
   case "$1" in
     quickstart) echo "ca-certificates" ;;
-    tests) echo "ca-certificates curl jq docker.io debootstrap age zstd bzip2 xz-utils openssl s3cmd python3-jsonschema systemd-container iproute2 openssh-client postgresql sqlite3 bindfs prometheus-alertmanager chromium shellcheck" ;;
+    tests) echo "ca-certificates curl jq docker.io debootstrap age zstd bzip2 xz-utils openssl s3cmd awscli python3-jsonschema systemd-container iproute2 openssh-client postgresql sqlite3 bindfs prometheus-alertmanager chromium shellcheck" ;;
     lintian) echo "lintian" ;;
     *) fail "'$1' is not a valid package list" "use: eng/packages.sh quickstart | tests | lintian" ;;
   esac

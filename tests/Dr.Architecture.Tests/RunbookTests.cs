@@ -38,6 +38,12 @@ public sealed partial class RunbookTests
             .Concat(Directory.EnumerateFiles(Folder, "*.md"))
             .Append(Path.Combine(Solution.Root, "README.md"));
 
+    private static IEnumerable<string> Guides =>
+        Directory
+            .EnumerateFiles(Path.Combine(Solution.Root, "docs", "guides"), "*.md")
+            .Append(Path.Combine(Solution.Root, "docs", "getting-started.md"))
+            .Append(Path.Combine(Solution.Root, "README.md"));
+
     public static TheoryData<string> Disasters =>
         [
             .. Directory
@@ -62,10 +68,11 @@ public sealed partial class RunbookTests
     }
 
     [Fact]
-    public void Runbooks_restore_only_proven_points() =>
+    public void Runbooks_and_guides_restore_only_proven_points() =>
         Assert.Empty(
             Directory
                 .EnumerateFiles(Folder, "*.md")
+                .Concat(Guides)
                 .SelectMany(PageMention.In)
                 .Where(mention => Unproven().IsMatch(mention.Words))
                 .Select(mention => $"{mention.Place}: {mention.Words}")
@@ -115,6 +122,20 @@ public sealed partial class RunbookTests
     }
 
     [Fact]
+    public void A_test_runs_every_guide_that_has_commands()
+    {
+        var tests = Solution.SourceFiles("tests/Dr.EndToEnd.Tests").Select(File.ReadAllText).ToList();
+
+        Assert.Empty(
+            from page in Guides.Select(RunbookPage.Read)
+            where
+                page.Steps.Count > 0
+                && !tests.Exists(test => test.Contains($".Open(\"{page.Name}\")", StringComparison.Ordinal))
+            select page.Name
+        );
+    }
+
+    [Fact]
     public void The_decision_tree_links_to_every_page()
     {
         var tree = File.ReadAllText(Path.Combine(Folder, "README.md"));
@@ -137,7 +158,7 @@ public sealed partial class RunbookTests
         Assert.All(lines, line => Assert.InRange(line.Length, 0, 90));
     }
 
-    [GeneratedRegex(@"^(drill|fetch|plan|preflight|run)\b.*\blatest(?!-proven)")]
+    [GeneratedRegex(@"^(drill|fetch|inventory|plan|preflight|run)\b.*\blatest(?!-proven)")]
     private static partial Regex Unproven();
 
     [GeneratedRegex(@"exit code (\d+)", RegexOptions.IgnoreCase)]

@@ -13,7 +13,8 @@ LAB="$1" STORAGE="$2"
 STATE="/var/lib/${DR_LAB:-dr-kubeadm}"
 DRIVER=csi.lab.invalid
 
-kubectl() { "$LAB" kubectl --request-timeout=5s "$@"; }
+# The timeout is for a machine that is wiped during the call.
+kubectl() { timeout 20 "$LAB" kubectl --request-timeout=5s "$@"; }
 
 make_image() { [ -e "$STORAGE/$1" ] || { mkdir -p "$(dirname "$STORAGE/$1")" && truncate -s 3G "$STORAGE/$1" && mkfs.ext4 -q "$STORAGE/$1"; }; }
 
@@ -39,6 +40,8 @@ start_node_services() {
     number="${number%%/*}"
     [ -d "$folder" ] || continue
     [ -z "${services[$number]:-}" ] || [ ! -S "$socket" ] || continue
+    # Like the pod of a real driver, it starts when its node is registered. The kubelet does not repeat a registration that failed.
+    kubectl get node "node$number" >/dev/null 2>&1 </dev/null || continue
     [ -z "${services[$number]:-}" ] || kill -KILL "${services[$number]}"
     rm -f "$socket" "${folder%/*}/lab.sock"
     setpriv --pdeathsig KILL "$(dirname "$0")/Dr.CsiDriver" "${folder%/*}" "node$number" "$0" "$LAB" "$STORAGE" "$number" &

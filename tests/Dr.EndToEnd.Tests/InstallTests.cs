@@ -1,6 +1,5 @@
 using Dr.EndToEnd.Tests.Kit;
 using Dr.Testing;
-using Dr.Testing.Runbooks;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
@@ -23,24 +22,15 @@ public sealed class InstallTests(SharedLab labs)
         await using var database = await PostgresServer.StartAsync(lab, Cancellation);
         await using var machine = new BareMachine(lab);
         await machine.PrepareAsync(In("artifacts", "release", "dr-linux-x64.tar.gz"), Cancellation);
-        string[] guides = ["install", "second-instance", "upgrade"];
-        var pages = guides.Select(name => RunbookPage.Read(Guide(name))).ToList();
-        Assert.All(pages, page => Assert.NotEmpty(page.Steps));
-        Assert.Contains(pages[^1].Steps, step => step.Section == "Downgrade");
-        foreach (var statement in Statements(await File.ReadAllTextAsync(Guide("second-instance"), Cancellation)))
+        var second = machine.Reader.Open("second-instance");
+        foreach (var statement in second.Block("create role").Split('\n'))
         {
             await database.AskAsync(statement, Cancellation);
         }
 
-        foreach (var (name, step) in pages.SelectMany(page => page.Steps.Select(step => (page.Name, step))))
-        {
-            var typed = await machine.TypeAsync(step, Cancellation);
-
-            var seen = $"{name}.md:{step.Line}: exit code {typed.ExitCode}\n$ {step.Script}\n{typed.Output}";
-            Assert.True(typed.ExitCode == step.ExitCode, seen);
-            var missing = ExpectedOutput.FirstMissing(step.Expected, typed.Output);
-            Assert.True(missing is null, $"nowhere in the output: {missing}\n{seen}");
-        }
+        await machine.Reader.Open("install").RunRestAsync();
+        await second.RunRestAsync();
+        await machine.Reader.Open("upgrade").RunRestAsync();
 
         await Waiting.UntilAsync(
             "two machines are at the database",
@@ -54,14 +44,6 @@ public sealed class InstallTests(SharedLab labs)
             StringComparison.Ordinal
         );
     }
-
-    /// <summary>The statements that the page gives to the database administrator.</summary>
-    private static string[] Statements(string page) =>
-        page.Split("```sql\n")[1]
-            .Split("```")[0]
-            .Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-
-    private static string Guide(string name) => In("docs", "guides", $"{name}.md");
 
     private static string In(params string[] path) => Path.Combine([Lab.Root, .. path]);
 }

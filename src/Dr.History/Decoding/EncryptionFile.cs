@@ -48,7 +48,7 @@ internal sealed record EncryptionFile(ReadOnlyMemory<byte> Content, IReadOnlyLis
     public static KeyException Lacking(IEnumerable<string> keys) =>
         new(
             $"cannot read the Secrets: they are encrypted with {string.Join(", ", keys)}, and no key material that the identities open has an EncryptionConfiguration for that",
-            "add the identity for the key material under identities in dr.yaml, and try again"
+            "run the command with --kit FILE, or add the identity for the key material under identities in dr.yaml"
         );
 
     private static bool IsConfiguration(BundleFile file) =>

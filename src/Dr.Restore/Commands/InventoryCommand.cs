@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Dr.Application.Configuration;
+using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Files;
@@ -46,15 +47,15 @@ internal sealed class InventoryCommand : DrCommand
     public override IReadOnlyList<Example> Examples =>
         [
             new(
-                "dr-restore inventory latest --control-planes 10.0.1.11,10.0.1.12,10.0.1.13 --workers 10.0.1.21",
+                "dr-restore inventory latest-proven --control-planes 10.0.1.11,10.0.1.12,10.0.1.13 --workers 10.0.1.21",
                 "name the nodes after the machines' host names"
             ),
             new(
-                "dr-restore inventory latest --control-planes cp1=10.0.1.11 --ssh-user ops --sudo",
+                "dr-restore inventory latest-proven --control-planes cp1=10.0.1.11 --ssh-user ops --sudo",
                 "choose the node name and the SSH account"
             ),
             new(
-                "dr-restore inventory latest --etcd 10.0.1.11,10.0.1.12,10.0.1.13",
+                "dr-restore inventory latest-proven --etcd 10.0.1.11,10.0.1.12,10.0.1.13",
                 "rebuild an etcd cluster with its captured settings"
             ),
         ];
@@ -112,7 +113,9 @@ internal sealed class InventoryCommand : DrCommand
         NewFile.Write(file, $"{EditorSchema.Inventory.Line}\n{generated.Text}");
         EditorSchema.Inventory.WriteBeside(file, typeof(InventoryCommand).Assembly);
         var written = new Written(file, chosen.Point.Id, generated.Endpoint, generated.Machines, generated.Notes);
-        invocation.Write(written, console => Show(console, written, isEtcdAlone ? "etcd" : "worker"));
+        // A point that is named by its id is usually wanted without the changes that followed it.
+        var moment = text is PointSelector.Latest or PointSelector.LatestProven ? " --at now" : "";
+        invocation.Write(written, console => Show(console, written, isEtcdAlone ? "etcd" : "worker", moment));
         return null;
     }
 
@@ -129,7 +132,7 @@ internal sealed class InventoryCommand : DrCommand
                 ],
         };
 
-    private static void Show(IAnsiConsole console, Written written, string otherRole)
+    private static void Show(IAnsiConsole console, Written written, string otherRole, string moment)
     {
         var table = Tables.Create("NODE", "ADDRESS", "ROLE", "REPLACES");
         foreach (var machine in written.Machines)
@@ -153,7 +156,7 @@ internal sealed class InventoryCommand : DrCommand
         }
 
         console.WriteLine($"Wrote {written.File}. Next:");
-        console.WriteLine($"  dr-restore run {written.Point} --inventory {written.File}");
+        console.WriteLine($"  dr-restore run {written.Point} --inventory {written.File}{moment}");
     }
 
     private sealed record Written(

@@ -131,7 +131,7 @@ internal sealed class RestoreCommand : DrCommand
                 "dr-restore restore deploy/web -n shop --at 10m --overwrite",
                 "put a Deployment back as it was ten minutes ago"
             ),
-            new("dr-restore restore namespace/shop --as shop-copy", "restore a copy beside the original"),
+            new("dr-restore restore namespace/shop --as shop-clone", "restore a clone beside the original"),
             new("dr-restore restore storageclass/longhorn --refill", "replace the lost volumes of a storage class"),
             new("dr-restore restore mysql:cattle.host --at 14:32", "restore a dropped table"),
         ];

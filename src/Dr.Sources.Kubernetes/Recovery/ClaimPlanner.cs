@@ -216,7 +216,7 @@ internal sealed class ClaimPlanner(
             throw new DrException(
                 ErrorCode.Failed,
                 $"will not restore the claim {claim.Name}: its directory {wanted.TrimEnd('/')} would overlap that of the PersistentVolume {owner}",
-                "choose another name for the copy, or give it new volumes with --storage-class"
+                "choose another name for the clone, or give it new volumes with --storage-class"
             );
         }
     }

@@ -68,7 +68,7 @@ internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInven
                     Severity.Warning,
                     copy,
                     $"is not written: it would take the traffic of {HostsOf(copy.Content!)} from the original",
-                    "create it with other host names if the copy needs it"
+                    "create it with other host names if the clone needs it"
                 );
             }
             else if (copy.Name.Type != ApiTypes.Secrets && SharedVolumeOf(copy.Content!) is { } volume)
@@ -78,7 +78,7 @@ internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInven
                     Severity.Warning,
                     copy,
                     $"is not written: its pods could change the original's files through the volume {volume}",
-                    "create it with another path, or with a read-only mount, if the copy needs it"
+                    "create it with another path, or with a read-only mount, if the clone needs it"
                 );
             }
             else if (copy.Name.Type != ApiTypes.Secrets && copy.Name.Namespace is not null && NamesOriginal(copy))
@@ -86,8 +86,8 @@ internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInven
                 Add(
                     Severity.Warning,
                     copy,
-                    $"has an address that ends with .{copy.Captured.Namespace}.svc, so the copy will connect to the original's Services",
-                    "do not start the copy as it is if it may change the original's data"
+                    $"has an address that ends with .{copy.Captured.Namespace}.svc, so the clone will connect to the original's Services",
+                    "do not start the clone as it is if it may change the original's data"
                 );
             }
         }

@@ -84,7 +84,7 @@ internal sealed class ReleaseAction(TargetCluster target) : IStepAction
             $"{held} workloads and cron jobs wait: they have no replicas, or are suspended",
             target.Inventory.Hint(
                 "to release them, run again with objects.existing: update before anything else changes in the cluster, because it resets every field to the captured value; later, use kubectl scale and kubectl patch",
-                "the cron jobs of a copy would repeat the work of the originals; to start one, set its spec.suspend to false"
+                "the cron jobs of a clone would repeat the work of the originals; to start one, set its spec.suspend to false"
             )
         );
 }

@@ -69,7 +69,7 @@ internal static class SurveyFindings
                     Codes.Mysql.NoRoom,
                     endpoint,
                     $"has {HumanText.Size(free.Value)} free in its data directory, and the captured schemas take {HumanText.Size(taken)}: "
-                        + "a restored copy would not fit next to them, and a server with a full disk stalls",
+                        + "restored tables would not fit next to them, and a server with a full disk stalls",
                     "free up space there, or give the server a larger disk"
                 ),
             ];

@@ -36,7 +36,7 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
     /// <summary>The <see cref="VolumeSnapshot.Inconsistency"/> of the new snapshot, with its details and its remedy.</summary>
     public DrException? Inconsistency { get; init; }
 
-    /// <summary>How the command after the copy failed; null if it did not.</summary>
+    /// <summary>How the command after the backup failed; null if it did not.</summary>
     public string? AfterFailure { get; init; }
 
     /// <summary>The volume's directory, mount or node does not exist.</summary>
@@ -128,7 +128,7 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
                     Severity.Critical,
                     Codes.Volumes.HookFailed,
                     name,
-                    $"the command after the copy failed, so the application may still be paused\n{AfterFailure}",
+                    $"the command after the backup failed, so the application may still be paused\n{AfterFailure}",
                     $"check the pod now, and correct {Wanted.Hook?.Key} in dr.yaml"
                 )
             );

@@ -94,7 +94,7 @@ internal sealed class GroupCopy(NodeCopies nodes, ServerFinder finder, IReadOnly
         if (!mayStart)
         {
             throw new SourceUnavailableException(
-                "its copy was interrupted twice",
+                "its backup was interrupted twice",
                 "run the backup again when its pods are stable"
             );
         }

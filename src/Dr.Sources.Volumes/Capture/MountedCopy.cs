@@ -219,7 +219,7 @@ internal sealed class MountedCopy(
         {
             return Absent(
                 new SourceUnavailableException(
-                    $"its pod {pod.Name} ended during the copy",
+                    $"its pod {pod.Name} ended during the backup",
                     "run the backup again when its pod is running"
                 )
             );

@@ -48,7 +48,7 @@ internal static class VolumeConsistency
         new SourceUnavailableException(
             engine is SnapshotDatabase.PostgreSql or SnapshotDatabase.MySql or SnapshotDatabase.MariaDb
                 ? "its server was not found on the node"
-                : "Dr has no online copy for it",
+                : "Dr has no online backup for it",
             "list the volume under volumes.pause or volumes.hooks in dr.yaml; if its data is disposable, under volumes.ignoreDatabases"
         );
 

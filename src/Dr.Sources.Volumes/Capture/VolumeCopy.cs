@@ -218,7 +218,7 @@ internal sealed class VolumeCopy(SessionHost node, ClusterStorage cluster)
                 "check the node's disk and that Dr logs in as root or with sudo, or list the volume under volumes.exclude in dr.yaml"
             ),
             NotMounted => new(
-                $"it was unmounted on {wanted.Node} during the copy",
+                $"it was unmounted on {wanted.Node} during the backup",
                 "run the backup again when its pod is running"
             ),
             NotReadable
@@ -229,7 +229,7 @@ internal sealed class VolumeCopy(SessionHost node, ClusterStorage cluster)
                 "if it is an NFS export with root_squash, export it to the nodes with no_root_squash; otherwise check that Dr logs in as root or with sudo"
             ),
             BeforeFailed => new(
-                $"the command before the copy failed\n{result.LastLine}",
+                $"the command before the backup failed\n{result.LastLine}",
                 $"try the command with `kubectl exec`, and correct {wanted.Hook?.Key} in dr.yaml"
             ),
             ResticOutput.SomeFilesUnread => new(

@@ -172,7 +172,7 @@ internal sealed class NodeSession : IAsyncDisposable
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw new SourceUnavailableException(
-                $"a step of its copy did not end within {HumanText.Duration(_node.Timeout)}",
+                $"a step of its backup did not end within {HumanText.Duration(_node.Timeout)}",
                 "check the load of the node; volumes.timeout in dr.yaml sets this time"
             );
         }
@@ -183,11 +183,11 @@ internal sealed class NodeSession : IAsyncDisposable
     private SourceUnavailableException Failure(HostResult result) =>
         result.ExitCode == NoSpace
             ? new(
-                $"its copy needs more space in {_disk.Directory} on {_node.Host.Name} than Dr may use",
+                $"its backup needs more space in {_disk.Directory} on {_node.Host.Name} than Dr may use",
                 "add space there: Dr uses at most half of what is free, and stays below the kubelet's eviction limits"
             )
             : new(
-                $"its copy on {_node.Host.Name} ended early\n{result.LastLine}",
+                $"its backup on {_node.Host.Name} ended early\n{result.LastLine}",
                 "read the log of its pod, then run the backup again"
             );
 

@@ -142,7 +142,7 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, No
         )
         {
             throw new SourceUnavailableException(
-                "a tablespace was created during the copy, or cannot be read",
+                "a tablespace was created during the backup, or cannot be read",
                 "run the backup again"
             );
         }

@@ -29,7 +29,7 @@ internal sealed partial record WalRange(long Start, long End, long SegmentSize)
 
     public static SourceUnavailableException Removed() =>
         new(
-            "the server has removed WAL that the copy needs",
+            "the server has removed WAL that the backup needs",
             "raise max_slot_wal_keep_size, or run the backup when the database is less busy"
         );
 

@@ -110,10 +110,10 @@ public sealed record VolumeSnapshot
     public static string Describe(Consistency consistency) =>
         consistency switch
         {
-            Consistency.Unchanged => "unchanged during the copy",
+            Consistency.Unchanged => "unchanged during the backup",
             Consistency.Database => "consistent by the database",
             Consistency.Hook => "consistent by a hook",
-            Consistency.Paused => "paused for the copy",
+            Consistency.Paused => "paused for the backup",
             Consistency.Changed => "changed while it was copied",
             _ => "unknown consistency",
         };

@@ -1,3 +1,4 @@
+using Dr.EndToEnd.Tests.Kit.Runbooks;
 using Dr.Infrastructure.Hosts;
 using Dr.Testing.Runbooks;
 using Dr.Testing.Servers;
@@ -66,8 +67,10 @@ internal sealed class BareMachine(Lab lab) : IAsyncDisposable
         );
     }
 
-    /// <summary>Runs one block of a page as root, on the machine that it is for.</summary>
-    public Task<HostResult> TypeAsync(RunbookStep step, CancellationToken cancellationToken)
+    /// <summary>Root, on the machine that each block is for.</summary>
+    public GuideReader Reader => field ??= new(step => TypeAsync(step, TestContext.Current.CancellationToken));
+
+    private async Task<(int, string)> TypeAsync(RunbookStep step, CancellationToken cancellationToken)
     {
         var isForSecond = step.Section == OnTheSecond;
         if (isForSecond)
@@ -75,7 +78,7 @@ internal sealed class BareMachine(Lab lab) : IAsyncDisposable
             File.Move(_packed, _carried);
         }
 
-        return (isForSecond ? _second : _machine).RunAsync(
+        var result = await (isForSecond ? _second : _machine).RunAsync(
             // why the umask: hardened machines set it for root, and the service runs as another user
             HostCommand.Shell($"exec 2>&1; set -e; umask 077; cd {Folder}\n{step.Script}") with
             {
@@ -83,6 +86,7 @@ internal sealed class BareMachine(Lab lab) : IAsyncDisposable
             },
             cancellationToken
         );
+        return (result.ExitCode, result.Output);
     }
 
     /// <summary>Runs <c>check</c> on the second machine as the service user, after the store's disk is unmounted.</summary>

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Dr.EndToEnd.Tests.Kit.Runbooks;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
@@ -190,6 +191,24 @@ internal sealed class KubeadmSite : IAsyncDisposable
 
     public async Task<string> LabAsync(params string[] arguments) =>
         (await Lab.CommandAsync(_name, arguments, Cancellation)).Succeeded().Output.Trim();
+
+    /// <summary>Root on a machine. Each block has a shell of its own.</summary>
+    public GuideReader ReaderOn(int machine) =>
+        new(async step =>
+        {
+            var script = $"exec 2>&1; set -e -o pipefail\n{step.Script}";
+            var result = await Lab.CommandAsync(_name, ["ssh", $"{machine}", script], Cancellation);
+            return (result.ExitCode, result.Output);
+        });
+
+    /// <summary>Runs stock Helm with the file <c>admin.conf</c>.</summary>
+    public async Task HelmAsync(params string[] arguments)
+    {
+        var helm = Path.Combine(Lab.Root, "eng/conda-tool.sh");
+        // why: the first call downloads Helm, and the lab's network has no internet access
+        (await StockTools.RunAsync(helm, ["helm", "version"], cancellationToken: Cancellation)).Succeeded();
+        await LabAsync(["exec", helm, "helm", "--kubeconfig", File("admin.conf"), .. arguments]);
+    }
 
     public Task<string> KubectlAsync(params string[] arguments) => LabAsync(["kubectl", .. arguments]);
 

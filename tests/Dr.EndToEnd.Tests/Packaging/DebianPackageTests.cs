@@ -1,7 +1,6 @@
 using Dr.EndToEnd.Tests.Kit;
 using Dr.Infrastructure.Hosts;
 using Dr.Testing;
-using Dr.Testing.Runbooks;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Packaging;
@@ -68,17 +67,8 @@ public sealed class DebianPackageTests(SharedLab labs)
     }
 
     /// <summary>Follows install.md, but leaves the first backup to the service.</summary>
-    private static async Task ConfigureAsync(BareMachine machine)
-    {
-        var steps = RunbookPage
-            .Read(Path.Combine(Lab.Root, "docs/guides/install.md"))
-            .Steps.Where(step => step.Section[..2] is "2." or "3." && !step.Script.Contains("dr-service backup"));
-        foreach (var step in steps)
-        {
-            var typed = await machine.TypeAsync(step, Cancellation);
-            Assert.True(typed.ExitCode == step.ExitCode, $"install.md:{step.Line}: {typed.Output}");
-        }
-    }
+    private static Task ConfigureAsync(BareMachine machine) =>
+        machine.Reader.Open("install").SkipUntil("dr-service init").RunUntilAsync("dr-service backup");
 
     private static async Task AssertServiceProvesAsync(IHost host)
     {

@@ -128,22 +128,7 @@ public sealed class HelmChartTests : IAsyncDisposable
         await _site.KubectlAsync("-n", Space, "create", "secret", "generic", "dr-keys", "--from-file=/root/keys");
     }
 
-    private async Task HelmAsync(params string[] arguments)
-    {
-        var helm = Path.Combine(Lab.Root, "eng/conda-tool.sh");
-        // why: the first call downloads Helm, and the lab's network has no internet access
-        (await StockTools.RunAsync(helm, ["helm", "version"], cancellationToken: Cancellation)).Succeeded();
-        await _site.LabAsync([
-            "exec",
-            helm,
-            "helm",
-            "--kubeconfig",
-            _site.File("admin.conf"),
-            "--namespace",
-            Space,
-            .. arguments,
-        ]);
-    }
+    private Task HelmAsync(params string[] arguments) => _site.HelmAsync(["--namespace", Space, .. arguments]);
 
     private async Task<JsonNode?> NewestPointAsync()
     {

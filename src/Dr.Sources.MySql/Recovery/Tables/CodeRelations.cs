@@ -125,7 +125,7 @@ internal sealed class CodeRelations(IReadOnlyList<TableCopy> copies, LiveSchemas
                 || live.Names.Any(name => create.Contains($"val({Sql.Name(name)}.", StringComparison.Ordinal))
             )
                 ? (
-                    "its engine or a sequence would let the copy change the original",
+                    "its engine or a sequence would let the clone change the original",
                     "read its definition with `dr-restore get`"
                 )
             : (null, "");
@@ -149,7 +149,7 @@ internal sealed class CodeRelations(IReadOnlyList<TableCopy> copies, LiveSchemas
                     Severity.Notice,
                     Codes.Mysql.DefinitionDiffers,
                     subject,
-                    $"the trigger {trigger.Name} is left out, because it uses {needed}, which is not part of the copy"
+                    $"the trigger {trigger.Name} is left out, because it uses {needed}, which is not part of the clone"
                 )
             );
             return false;

@@ -52,7 +52,7 @@ internal sealed class KeyRelations(IReadOnlyList<TableCopy> copies, LiveSchemas 
                     Severity.Notice,
                     Codes.Mysql.DefinitionDiffers,
                     $"{copy.Plan}",
-                    $"the foreign key {key.Facts.Name} is left out, because its parent is not part of the copy"
+                    $"the foreign key {key.Facts.Name} is left out, because its parent is not part of the clone"
                 )
             );
             return false;

@@ -147,7 +147,7 @@ internal sealed class StageTablesAction(TargetServer server, PointScripts script
         var (seen, findings) = await new SchemaExamination(server, staged, facts).RunAsync(1, cancellationToken);
         return findings is [var finding, ..]
             ? throw new IntegrityException(
-                $"the restored copy of {table} failed its check, and nothing was replaced: {finding.Message}",
+                $"the restored table {table} failed its check, and nothing was replaced: {finding.Message}",
                 "restore from another point"
             )
             : seen.Rows;

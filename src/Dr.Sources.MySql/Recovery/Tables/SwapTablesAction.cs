@@ -74,7 +74,7 @@ internal sealed class SwapTablesAction(TargetServer server, PointScripts scripts
     private static DrException CopyIsGone(TablePlan table) =>
         new(
             ErrorCode.Failed,
-            $"cannot restore {table}: its copy {table.Staging} is gone",
+            $"cannot restore {table}: its staging table {table.Staging} is gone",
             "start a new run that replaces the tables"
         );
 

@@ -85,7 +85,7 @@ internal sealed class TableRestore(MySqlInventory inventory, RestoreSource.FromP
                 .. relations.Findings.Select(finding => new Decision(
                     finding.Subject,
                     finding.Message,
-                    finding.Hint.Length > 0 ? finding.Hint : "so that the copy cannot change the original"
+                    finding.Hint.Length > 0 ? finding.Hint : "so that the clone cannot change the original"
                 )),
                 .. from table in relations.Tables
                 let keys = CascadeCheck.KeysOf(table, relations, live)

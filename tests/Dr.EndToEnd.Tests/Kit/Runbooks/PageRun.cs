@@ -67,13 +67,18 @@ internal static class PageRun
         foreach (var step in steps)
         {
             var (code, output) = await shell.TypeAsync(step, cancellationToken);
-            var place = string.Create(CultureInfo.InvariantCulture, $"{page}.md:{step.Line}");
-            Assert.True(
-                code == step.ExitCode,
-                $"{place}: ended with {code}, not with {step.ExitCode}\n$ {step.Script}\n{output}"
-            );
-            var missing = ExpectedOutput.FirstMissing(step.Expected, output);
-            Assert.True(missing is null, $"{place}: nowhere in the output: {missing}\n$ {step.Script}\n{output}");
+            AssertResult(page, step, code, output);
         }
+    }
+
+    internal static void AssertResult(string page, RunbookStep step, int code, string output)
+    {
+        var place = string.Create(CultureInfo.InvariantCulture, $"{page}.md:{step.Line}");
+        Assert.True(
+            code == step.ExitCode,
+            $"{place}: ended with {code}, not with {step.ExitCode}\n$ {step.Script}\n{output}"
+        );
+        var missing = ExpectedOutput.FirstMissing(step.Expected, output);
+        Assert.True(missing is null, $"{place}: nowhere in the output: {missing}\n$ {step.Script}\n{output}");
     }
 }

@@ -1,0 +1,344 @@
+using Dr.EndToEnd.Tests.Kit;
+using Dr.EndToEnd.Tests.Kit.Runbooks;
+using Dr.Testing;
+using Dr.Testing.Servers;
+
+namespace Dr.EndToEnd.Tests;
+
+/// <summary>One installation of the Debian package is configured by hand, source by source, and then used as the guides say.</summary>
+[Slow]
+[Collection(KubeadmLane.Name)]
+public sealed class GuideServiceTests : IAsyncDisposable
+{
+    private const string Node = "10.78.0.11";
+    private const string Own = "10.78.0.17";
+    private const string Hosts = "mariadb -NBe 'SELECT COUNT(*) FROM cattle.host'";
+
+    private readonly KubeadmSite _site = new();
+    private readonly PackagedMachine _machine;
+    private readonly LabRelease _release;
+
+    public GuideServiceTests() => (_machine, _release) = (new PackagedMachine(_site, 7), new LabRelease(_site));
+
+    private GuideReader Reader => _machine.Reader;
+
+    [Fact]
+    public async Task The_guides_work_in_the_order_of_the_manual()
+    {
+        await _site.CreateAsync("1");
+        using var driver = _site.StartDriver();
+        await _release.InstallAsync();
+        await _release.InPodAsync("mkdir /data/uploads; echo logo >/data/uploads/logo.png");
+        await _site.KubectlAsync(
+            "-n",
+            "shop",
+            "create",
+            "deployment",
+            "web",
+            "--image=lab.invalid/busybox:1",
+            "--replicas=0"
+        );
+        await InstallAsync();
+
+        await BackUpEtcdAsync();
+        await BackUpKeysAsync();
+        await BackUpObjectsAsync();
+        await BackUpVolumesAsync();
+        await BackUpDatabaseAsync();
+        await FollowChangesAsync();
+        await MonitorAsync();
+        await BrowseAsync();
+        await RestoreNamespaceAsync();
+        await RestoreDatabaseAsync();
+        await RestoreVolumesAsync();
+    }
+
+    public ValueTask DisposeAsync() => _site.DisposeAsync();
+
+    // InstallTests runs all of that guide. The nightly jobs are off, because they would hold the locks of the guides' commands.
+    private async Task InstallAsync()
+    {
+        await _machine.PrepareAsync();
+        await Reader.RunAsync(
+            $"""
+            apt-get install -y ./dr-linux-x64.deb
+            mkdir -p .kube /media/safe /srv/disk /mnt/recovery-points; mount --bind /srv/disk /mnt/recovery-points
+            cd /tmp; scp -r {Node}:/etc/kubernetes .; cd
+            cp /tmp/kubernetes/admin.conf admin.conf; cp admin.conf .kube/config; pki=/tmp/kubernetes/pki
+            cp $pki/etcd/ca.crt etcd-ca.pem; cp $pki/apiserver-etcd-client.crt etcd-client.pem; cp $pki/apiserver-etcd-client.key etcd-client.key
+            """
+        );
+        Reader.Examples["10.77.0.11"] = Node;
+        await Reader.Open("install").SkipUntil("dr-service init").RunUntilAsync("chown dr:");
+        await Reader.RunAsync("chown dr: /mnt/recovery-points");
+        await _machine.ConfigureAsync("schedule: {proof: never, prune: never, check: never, drill: never}");
+        await Reader.RunAsync("dr-service kit --from /etc/dr/keys/recovery.age --to /media/safe/rescue-kit.tar");
+    }
+
+    private async Task BackUpEtcdAsync()
+    {
+        await _site.ReaderOn(1).Open("back-up-etcd").RunNextAsync();
+        var guide = Reader.Open("back-up-etcd").SkipUntil("dr-service check");
+        Reader.Examples["https://10.0.0.11:2379\n        - https://10.0.0.12:2379\n        - https://10.0.0.13"] =
+            $"https://{Node}";
+        await _machine.ConfigureAsync(guide.Block("endpoints:"));
+        await guide.RunNextAsync(exitCode: 3);
+        Assert.Contains("keys.none", await guide.RunNextAsync(exitCode: 3), StringComparison.Ordinal);
+        // The tests of RKE2 and k3s run their discovery.
+        await guide.RunUntilAsync("init --discover");
+        await Reader.RunAsync("systemctl enable --now dr-service");
+    }
+
+    private async Task BackUpKeysAsync()
+    {
+        var guide = Reader.Open("back-up-keys");
+        await guide.RunUntilAsync("dr-service check");
+        await Reader.RunAsync(
+            $"""
+            ssh {Node} 'useradd -m -p "*" dr; echo "dr ALL=(ALL) NOPASSWD: ALL" >/etc/sudoers.d/dr; mkdir ~dr/.ssh; cat >~dr/.ssh/authorized_keys' </etc/dr/keys/ssh.key.pub
+            install -d -o dr /var/lib/dr/.ssh; install -o dr .ssh/known_hosts /var/lib/dr/.ssh
+            """
+        );
+        await _machine.AddToUnitAsync("[Service]\nLoadCredential=ssh.key:/etc/dr/keys/ssh.key");
+        Reader.Examples["age1…"] = await Reader.RunAsync("grep -o 'age1[0-9a-z]*' safe/keys-identity.age");
+        Reader.Examples["ssh-ed25519 AAAA…"] = await _site.LabAsync(
+            "ssh",
+            "1",
+            "cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub"
+        );
+        (Reader.Examples["10.0.0.11"], Reader.Examples["10.0.0.21"]) = (Node, Node);
+        Reader.Examples["/etc/etcd/pki"] = "/etc/kubernetes/pki/etcd";
+        Reader.Examples["encryption.yaml"] = "kubelet.conf";
+        Reader.Examples["kube-*.service"] = "kubelet*";
+        await _machine.ConfigureAsync(guide.Block("bundles:"));
+        await guide.RunUntilAsync("verify latest");
+
+        Reader.Examples["verify latest"] = "verify latest --kit /media/safe/rescue-kit.tar";
+        Reader.Examples[" --record"] = "";
+        Assert.DoesNotContain("point.not-opened", await guide.RunNextAsync(), StringComparison.Ordinal);
+    }
+
+    private async Task BackUpObjectsAsync()
+    {
+        var guide = Reader.Open("back-up-objects");
+        await guide.RunNextAsync();
+        await _machine.ConfigureAsync(guide.Block("objects:"));
+        await guide.RunNextAsync();
+        await Reader.WriteAsync("token.yaml", guide.Block("kind: Secret"));
+        await Reader.RunAsync(
+            "kubectl apply -f token.yaml; kubectl -n dr-system wait secret/dr-export --for=jsonpath={.data.token}"
+        );
+        await guide.RunNextAsync();
+        await Reader.RunAsync(
+            "sed -i '/client-key-data/d; s|client-certificate-data:.*|tokenFile: /etc/dr/keys/export.token|' /etc/dr/keys/export.kubeconfig"
+        );
+        await _machine.AddToUnitAsync(guide.Block("LoadCredential"));
+        await Reader.RunAsync("systemctl restart dr-service");
+        await guide.RunRestAsync();
+    }
+
+    private async Task BackUpVolumesAsync()
+    {
+        var guide = Reader.Open("back-up-volumes");
+        await _machine.ConfigureAsync(guide.Block("types: all"));
+        await _machine.ConfigureAsync(guide.Block("exclude:"));
+        await guide.RunUntilAsync("reader.yaml");
+        await guide.RunUntilAsync("--accept");
+        await _machine.AddToUnitAsync(guide.Block("LoadCredential"));
+        await _machine.ConfigureAsync(guide.Block("readerKubeconfig"));
+        await Reader.RunAsync("systemctl restart dr-service; as-dr-service dr-service check");
+        await guide.RunRestAsync();
+    }
+
+    private async Task BackUpDatabaseAsync()
+    {
+        var guide = Reader.Open("back-up-mysql");
+        await _machine.InstallMariaDbAsync();
+        await Reader.RunAsync(
+            $"""
+            openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=db1 -addext subjectAltName=IP:{Own} -keyout mysql.key -out mysql-ca.pem
+            mariadb-install-db --datadir=/srv/mysql; mkdir -p /run/mysqld; echo secret >mysql.password
+            systemd-run --unit=mariadb mariadbd --user=root --datadir=/srv/mysql --socket=/run/mysqld/mysqld.sock --bind-address={Own} \
+              --skip-name-resolve --max-allowed-packet=32M --log-bin=binlog --binlog-format=ROW --server-id=1 --ssl-cert=$PWD/mysql-ca.pem --ssl-key=$PWD/mysql.key
+            mariadb-admin --wait=30 ping; mariadb -e 'CREATE DATABASE cattle CHARACTER SET utf8mb3; CREATE DATABASE scratch'
+            """
+        );
+        await _machine.ReceiveAsync($"cat {Lab.Root}/eng/quickstart/cattle{{,-rows}}.sql", "mariadb cattle");
+        (Reader.Examples["10.0.0.5"], Reader.Examples["db1.example.org"], Reader.Examples["PASSWORD"]) = (
+            Own,
+            Own,
+            "secret"
+        );
+        await Reader.WriteAsync("account.sql", guide.Block("CREATE USER"));
+        await Reader.RunAsync("mariadb <account.sql");
+        await guide.RunNextAsync();
+        await _machine.ConfigureAsync(guide.Block("mysql:"));
+        await _machine.AddToUnitAsync(guide.Block("LoadCredential"));
+        await guide.RunRestAsync();
+    }
+
+    private async Task FollowChangesAsync()
+    {
+        var guide = Reader.Open("continuous-protection");
+        await Reader.RunAsync($"mariadb -e \"GRANT REPLICATION SLAVE ON *.* TO dr@'{Own}'\"");
+        await _machine.ConfigureAsync(guide.Block("continuous:"));
+        await guide.RunUntilAsync("dr-restore history");
+        await MomentAsync();
+    }
+
+    private async Task MonitorAsync()
+    {
+        await _machine.InstallPostgresAsync();
+        Reader.Examples["dr-service tools"] = "as-dr-service dr-service tools";
+        Reader.Examples["dr-service prove"] = "as-dr-service dr-service prove";
+        Reader.Examples["dr-restore drill"] = "as-dr-service dr-restore drill --to /var/lib/dr";
+        // GuideEtcdTests runs the drill on machines.
+        await Reader.Open("test-restores").RunUntilAsync("--inventory");
+        await Reader.RunAsync("dr-service kit --to /media/safe/rescue-kit.tar");
+        await Reader.Open("status").RunRestAsync();
+        await Reader.Open("troubleshooting").RunRestAsync();
+
+        var retention = Reader.Open("retention");
+        Reader.Examples["20261122T020000Z-7f3a9c"] = await Reader.RunAsync(
+            "ls /mnt/recovery-points/production/points | tail -n 1"
+        );
+        await retention.RunRestAsync();
+
+        var page = Reader.Open("web-interface");
+        await page.RunRestAsync();
+        await _machine.ConfigureAsync(page.Block("tokenFile"));
+        await _machine.AddToUnitAsync(page.Block("LoadCredential"));
+
+        await SendAlertAsync();
+    }
+
+    // The user has only the chat and the dead man's switch.
+    private async Task SendAlertAsync()
+    {
+        var guide = Reader.Open("alerts");
+        await Reader.RunAsync(
+            """
+            echo 'timeout 1 cat >>/root/received; printf "HTTP/1.1 200 OK\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"' >answer
+            systemd-run --unit=receiver systemd-socket-activate --listen 127.0.0.1:9099 --accept --inetd /bin/sh /root/answer
+            for name in chat heartbeat; do echo http://127.0.0.1:9099/$name | install -m 600 /dev/stdin /etc/dr/keys/$name.url; done
+            """
+        );
+        var lines = guide.Block("channels:").Split('\n');
+        await _machine.ConfigureAsync(string.Join('\n', [.. lines[..3], .. lines[6..8], lines[^1]]));
+        await _machine.AddToUnitAsync(guide.Block("LoadCredential"));
+        await guide.RunRestAsync();
+        await Reader.RunAsync("grep 'POST /chat' received");
+    }
+
+    private async Task BrowseAsync()
+    {
+        var revision = await _site.KubectlAsync(
+            "create",
+            "configmap",
+            "settings",
+            "-o",
+            "jsonpath={.metadata.resourceVersion}"
+        );
+        await MomentAsync();
+        Reader.Examples["2026-12-24"] = Reader.Examples["20261122T020000Z-7f3a9c"][..8].Insert(6, "-").Insert(4, "-");
+        (Reader.Examples["/app/settings"], Reader.Examples["48211"]) = (
+            "/registry/configmaps/default/settings",
+            revision
+        );
+
+        await Reader.Open("browse").RunRestAsync();
+
+        Assert.Equal("logo", await Reader.RunAsync("cat logo.png"));
+        Assert.Equal(
+            await Reader.RunAsync(Hosts),
+            await Reader.RunAsync(Hosts.Replace("cattle", "scratch", StringComparison.Ordinal))
+        );
+    }
+
+    private async Task RestoreNamespaceAsync()
+    {
+        var guide = Reader.Open("restore-namespace");
+        await _site.KubectlAsync("delete", "namespace", "shop");
+        await guide.RunUntilAsync("--patch");
+        await _release.AssertUpgradesAsync(50);
+
+        // The backup's account may only read.
+        await Reader.RunAsync($"mariadb -e \"GRANT ALL ON *.* TO dr@'{Own}'\"");
+        var (hosts, moment) = (await Reader.RunAsync(Hosts), await MomentAsync());
+        (Reader.Examples["\"10 minutes ago\""], Reader.Examples["--at 14:32"]) = (moment, $"--at {moment}");
+        await _site.KubectlAsync("-n", "shop", "set", "image", "deployment/web", "*=wrong");
+        await Reader.RunAsync("mariadb cattle -e 'SET foreign_key_checks = 0; DELETE FROM host'");
+        await MomentAsync();
+        await guide.RunRestAsync();
+
+        Assert.DoesNotContain(
+            "wrong",
+            await _site.KubectlAsync("-n", "shop", "get", "deployment", "-o", "wide"),
+            StringComparison.Ordinal
+        );
+        Assert.Equal(hosts, await Reader.RunAsync(Hosts));
+        await _release.AssertHasRowsAsync("shop-clone");
+        await _site.KubectlAsync("delete", "namespace", "shop-clone");
+    }
+
+    private async Task RestoreDatabaseAsync()
+    {
+        var guide = Reader.Open("restore-mysql");
+        var hosts = await Reader.RunAsync(Hosts);
+        await Reader.RunAsync(
+            "mariadb-dump --databases cattle >cattle.sql; as-dr-service dr-service backup; as-dr-service dr-service prove"
+        );
+        Reader.Examples["2026-12-24T14:32:00Z"] = await MomentAsync();
+        await Reader.RunAsync("systemctl stop dr-service");
+        Reader.Examples["10.0.0.21, user: root, passwordFile: secret/mysql"] =
+            $"{Own}, user: dr, passwordFile: /etc/dr/keys/mysql.password, overwrite: replace";
+        await Reader.WriteAsync("inventory.yaml", guide.Block("cluster: production"));
+
+        await Reader.Open("continuous-protection").SkipUntil("dr-restore history").RunRestAsync();
+        await Reader.RunAsync("mariadb -e 'DROP DATABASE cattle'");
+        await guide.RunRestAsync();
+
+        Assert.Equal(hosts, await Reader.RunAsync(Hosts));
+    }
+
+    private async Task RestoreVolumesAsync()
+    {
+        var guide = Reader.Open("restore-volumes");
+        Reader.Examples["worker-4, kind: ssh, address: 10.0.0.24"] = $"node1, kind: ssh, address: {Node}";
+        (Reader.Examples["nodes: {worker-2: worker-4}"], Reader.Examples["longhorn"]) = ("", "replicated");
+        var inventory = guide.Block("hosts:");
+        await Reader.WriteAsync("inventory.yaml", inventory);
+        await _release.InPodAsync("psql -c 'DROP TABLE pgbench_accounts'");
+        await guide.RunUntilAsync("--refill");
+        await _release.AssertHasRowsAsync();
+
+        await Reader.RunAsync(
+            "kubectl -n shop scale statefulset/db --replicas=0; kubectl -n shop wait --for=delete pod/db-0"
+        );
+        await guide.RunUntilAsync("--only objects,volumes");
+        await Reader.RunAsync("kubectl -n shop scale statefulset/db --replicas=1");
+        await _release.AssertHasRowsAsync();
+
+        await _site.LabAsync("wipe", "1");
+        await _site.CreateAsync("1");
+        await _site.LabAsync("load-image", "postgres", "1");
+        await _release.CreateStorageClassAsync();
+        await _machine.PrepareAsync();
+        await Reader.RunAsync($"scp {Node}:/etc/kubernetes/admin.conf .");
+        await Reader.WriteAsync("inventory.yaml", $"{inventory}\nobjects: {{kubeconfig: admin.conf, volumes: fill}}");
+        await guide.RunRestAsync();
+        await _release.AssertHasRowsAsync();
+    }
+
+    /// <summary>The present, once the changes of both sources up to it are stored.</summary>
+    private async Task<string> MomentAsync()
+    {
+        var now = await Reader.RunAsync("sleep 1; date -u +%FT%TZ; sleep 1");
+        await _site.EventuallyAsync(
+            "ssh",
+            "7",
+            $"[ $(dr-restore list | awk '$3 == \"to\" && $4 > \"{now}\"' | wc -l) = 2 ]"
+        );
+        return now;
+    }
+}
