@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Dr.EndToEnd.Tests.Kit;
 using Dr.EndToEnd.Tests.Kit.Runbooks;
 using Dr.Testing;
+using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
@@ -24,6 +25,7 @@ public sealed class PackagedRecoveryTests : IAsyncDisposable
         var readme = await ProtectAsync(machine);
 
         await release.AssertUpgradesAsync(50);
+        await TakePictureAsync();
         await release.UninstallAsync();
         machine.Reader.Examples["--before-deletion"] = "--before-deletion --kit /etc/dr/rescue-kit.tar";
         await readme.RunUntilAsync("dr-restore inventory");
@@ -105,6 +107,23 @@ public sealed class PackagedRecoveryTests : IAsyncDisposable
         );
         return readme;
     }
+
+    /// <summary>With <c>DR_PAGE_PICTURE=1</c>, regenerates the screenshot in the README.</summary>
+    private Task TakePictureAsync() =>
+        Environment.GetEnvironmentVariable("DR_PAGE_PICTURE") != "1"
+            ? Task.CompletedTask
+            : _site.LabAsync(
+                "exec",
+                "sh",
+                "-c",
+                $"""
+                ssh -f -L 8420:127.0.0.1:8420 10.78.0.17 sleep 30 >/dev/null 2>&1
+                chromium --headless --no-sandbox --hide-scrollbars --user-data-dir={_site.File(
+                    "browser"
+                )} --window-size=1200,1000 \
+                  --screenshot={Lab.Root}/docs/images/cluster.png http://127.0.0.1:8420/clusters/production
+                """
+            );
 
     /// <summary>Only the kit and the store are left, on a medium that keeps no modes.</summary>
     private async Task<GuideReader> RebuildAsync()

@@ -13,7 +13,7 @@ internal static class DatabaseTable
             : $"""
                 <section><h2>Databases</h2>
                 <div class="wide" tabindex="0" role="region" aria-label="Databases"><table>
-                <thead><tr><th scope="col">Database</th><th scope="col">Engine</th><th scope="col">Copy</th><th scope="col">Check</th></tr></thead>
+                <thead><tr><th scope="col">Database</th><th scope="col">Engine</th><th scope="col">Snapshot</th><th scope="col">Check</th></tr></thead>
                 <tbody>{databases.Select(Row)}</tbody></table></div></section>
                 """;
 

@@ -181,7 +181,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         await page.GetByRole(AriaRole.Heading, new() { Name = "Log in" }).WaitForAsync();
     }
 
-    /// <remarks>With <c>DR_PAGE_PICTURE=1</c> it regenerates the screenshot in README.md.</remarks>
+    /// <remarks>With <c>DR_PAGE_PICTURE=1</c> it regenerates the screenshot in docs/guides/web-interface.md.</remarks>
     [Fact]
     public async Task The_overview_shows_the_verdict_and_ninety_nights_at_once()
     {
