@@ -26,7 +26,7 @@ public sealed class GuideKubeadmTests : IAsyncDisposable
         reader.Examples["10.0.1.11,10.0.1.12,10.0.1.13"] = KubeadmSite.Addresses(2, 3, 4);
         reader.Examples["10.0.1.21"] = KubeadmSite.Addresses(5);
         await reader.RunAsync("mkdir rescue; cp safe/rescue-kit.tar rescue; cd rescue");
-        await guide.RunUntilAsync("rollback.yaml");
+        await guide.RunUntilAsync("inventory POINT");
         Assert.Equal(volume, await _site.VolumeAsync(2));
         await _site.AssertWorkloadAnswersAsync();
 
@@ -60,8 +60,8 @@ public sealed class GuideKubeadmTests : IAsyncDisposable
         reader.Examples["10.0.0.11,10.0.0.12,10.0.0.13"] = KubeadmSite.Addresses(2, 3, 4);
         reader.Examples["10.0.0.21"] = KubeadmSite.Addresses(5);
         await _site.KubectlAsync("delete", "deployment,service", "web");
-        await reader.RunAsync("cd rescue");
-        await guide.RunUntilAsync("replacement.yaml");
+        await reader.RunAsync("cd rescue; rm inventory.yaml");
+        await guide.RunUntilAsync("cp4=");
         await _site.AssertWorkloadAnswersAsync();
     }
 
@@ -71,6 +71,7 @@ public sealed class GuideKubeadmTests : IAsyncDisposable
         await _site.LabAsync("up", "7");
         reader.Examples["10.0.0.11,10.0.0.12,cp4=10.0.0.14"] =
             $"{KubeadmSite.Addresses(2, 3)},cp4={KubeadmSite.Addresses(7)}";
+        await reader.RunAsync("rm inventory.yaml");
         await guide.RunUntilAsync("--rehearsal");
         Assert.Equal("cp4 node2 node3 node5", await _site.NodesAsync());
     }
@@ -80,7 +81,7 @@ public sealed class GuideKubeadmTests : IAsyncDisposable
         var address = KubeadmSite.Addresses(8);
         await _site.LoseAsync(8);
         await reader.RunAsync(
-            $"dr-restore inventory latest-proven --control-planes {address} --to rehearsal.yaml; sed -i 's/cp.lab/{address}/' rehearsal.yaml"
+            $"rm inventory.yaml; dr-restore inventory latest-proven --control-planes {address}; sed -i 's/cp.lab/{address}/' inventory.yaml"
         );
         await guide.RunRestAsync();
         await _site.AssertWorkloadAnswersAsync();

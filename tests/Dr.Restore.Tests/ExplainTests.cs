@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.Application.Runbooks;
 using Dr.Errors;
-using Dr.Findings;
 using Dr.Testing.CommandLine;
 
 namespace Dr.Restore.Tests;

@@ -3,7 +3,6 @@ using Dr.Application.Proving;
 using Dr.Application.Tests.Planning;
 using Dr.Errors;
 using Dr.Findings;
-using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Topology;
 using Dr.Proofs;
 using Dr.Recovery;
