@@ -120,7 +120,7 @@ public sealed class PackagedRecoveryTests : IAsyncDisposable
                 ssh -f -L 8420:127.0.0.1:8420 10.78.0.17 sleep 30 >/dev/null 2>&1
                 chromium --headless --no-sandbox --hide-scrollbars --user-data-dir={_site.File(
                     "browser"
-                )} --window-size=1200,1000 \
+                )} --window-size=1200,825 \
                   --screenshot={Lab.Root}/docs/images/cluster.png http://127.0.0.1:8420/clusters/production
                 """
             );
