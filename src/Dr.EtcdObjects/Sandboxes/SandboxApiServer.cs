@@ -16,6 +16,9 @@ public sealed class SandboxApiServer(Sandbox sandbox, string program, Inventory 
     public const string Hint =
         "run `dr-service tools fetch`; or, as for k3s, download the cluster's version of kube-apiserver from https://kubernetes.io/releases/download/, and set clusters[].proof.binaries.kubernetes in dr.yaml to its folder";
 
+    /// <summary>A server without the key of the Secrets cannot list them, so its informers never synchronize.</summary>
+    public const string ReadinessPath = $"{ApiPath.Readiness}?exclude=informer-sync";
+
     private const string Name = "kube-apiserver";
 
     /// <summary>The path of the cluster's file for encryption at rest; null to read only unencrypted objects.</summary>
@@ -45,7 +48,11 @@ public sealed class SandboxApiServer(Sandbox sandbox, string program, Inventory 
 
     private async Task<ApiClient> ConnectAsync(string kubeconfig, CancellationToken cancellationToken)
     {
-        var client = await ApiClient.ConnectAsync(new() { Kubeconfig = kubeconfig }, sandbox.Clock, cancellationToken);
+        var client = await ApiClient.ConnectAsync(
+            new() { Kubeconfig = kubeconfig, ReadinessPath = ReadinessPath },
+            sandbox.Clock,
+            cancellationToken
+        );
         try
         {
             // The server reports its version before it can serve objects.

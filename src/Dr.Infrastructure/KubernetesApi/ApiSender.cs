@@ -150,7 +150,7 @@ internal sealed class ApiSender(
 
     private async Task<bool> IsStartingAsync(CancellationToken cancellationToken)
     {
-        var request = ApiRequest.Get("ask for readiness", ApiPath.Readiness);
+        var request = ApiRequest.Get("ask for readiness", options.ReadinessPath);
         try
         {
             using var message = await transport.CreateMessageAsync(request, cancellationToken);

@@ -23,6 +23,9 @@ public sealed record ClusterConnectionOptions
     /// <value>5 minutes: how long one request waits in total while the server is busy (429, 503).</value>
     public TimeSpan ThrottleTimeout { get; init; } = TimeSpan.FromMinutes(5);
 
+    /// <summary>Polled after an outage, before a request is repeated.</summary>
+    public string ReadinessPath { get; init; } = ApiPath.Readiness;
+
     /// <value>500 objects: the initial page size of a list.</value>
     public int PageSize { get; init; } = 500;
 
