@@ -66,7 +66,7 @@ public sealed class DamagedDatabaseTests(SharedApiServer servers) : IAsyncLifeti
 
         var page = await _lab.ShellAsync("cat $(find store -name '*.html' | sort | tail -n 1)");
         Assert.Matches(
-            $"data:/app.db.*SQLite.*unchanged during the copy.*DAMAGED in {bad}; last passed .*, in {good}",
+            $"data:/app.db.*SQLite.*unchanged during the backup.*DAMAGED in {bad}; last passed .*, in {good}",
             page
         );
         Assert.Equal("", await _lab.ShellAsync("grep -rl secret_plan store || true"));
