@@ -17,7 +17,7 @@ public sealed class SandboxApiServer(Sandbox sandbox, string program, Inventory 
         "run `dr-service tools fetch`; or, as for k3s, download the cluster's version of kube-apiserver from https://kubernetes.io/releases/download/, and set clusters[].proof.binaries.kubernetes in dr.yaml to its folder";
 
     /// <summary>A server without the key of the Secrets cannot list them, so its informers never synchronize.</summary>
-    public const string ReadinessPath = $"{ApiPath.Readiness}?exclude=informer-sync";
+    private const string ReadinessPath = $"{ApiPath.Readiness}?exclude=informer-sync";
 
     private const string Name = "kube-apiserver";
 
