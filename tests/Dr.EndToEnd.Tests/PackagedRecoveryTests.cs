@@ -75,10 +75,10 @@ public sealed class PackagedRecoveryTests : IAsyncDisposable
     {
         var reader = machine.Reader;
         await machine.PrepareAsync();
-        await machine.InstallPostgresAsync();
-        (reader.Examples["10.0.0.11"], reader.Examples["apt install postgresql-15"]) = ("10.78.0.11", "true");
+        reader.Examples["10.0.0.11"] = "10.78.0.11";
+        reader.Examples["apt install postgresql-15"] = await machine.OfferPostgresAsync();
         var readme = reader.Open("README");
-        await readme.RunUntilAsync("dr-restore status");
+        Assert.Contains("postgresql-15", await readme.RunNextAsync(), StringComparison.Ordinal);
         var status = JsonNode.Parse(await _site.EventuallyAsync("ssh", "7", "dr-restore status --json"))!["clusters"]![
             0
         ]!;

@@ -74,4 +74,27 @@ public sealed class ReleasedStoreTests(SharedMariaDb mariaDb) : IAsyncLifetime
         Assert.Equal("cp.lab:6443", (string?)written.Json["endpoint"]);
         Assert.Contains("node1: new", File.ReadAllText(Stage.File("new.yaml")), StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task The_next_command_after_an_inventory_includes_the_stored_changes_unless_a_point_was_named()
+    {
+        var newest = await NextCommandAsync("latest", "newest.yaml");
+        var named = await NextCommandAsync(newest[2], "named.yaml");
+
+        Assert.Equal(["--at", "now"], newest[^2..]);
+        Assert.EndsWith("named.yaml", named[^1], StringComparison.Ordinal);
+
+        async Task<string[]> NextCommandAsync(string point, string file)
+        {
+            var written = await _released.RestoreAsync([
+                "inventory",
+                point,
+                "--control-planes",
+                "new=127.0.0.9",
+                "--to",
+                file,
+            ]);
+            return written.Output.Split("Next:")[1].Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries);
+        }
+    }
 }

@@ -37,11 +37,15 @@ internal sealed class PackagedMachine(KubeadmSite site, int number)
         );
 
     /// <summary>The lab has no package mirror, so the server and its libraries are those of this machine.</summary>
-    public Task InstallPostgresAsync() =>
-        ReceiveAsync(
+    /// <returns>The command that installs them.</returns>
+    public async Task<string> OfferPostgresAsync()
+    {
+        await ReceiveAsync(
             "tar -ch --exclude=bitcode /usr/{lib,share}/postgresql/15 $(ldd /usr/lib/postgresql/15/bin/* | awk '/=> \\//{print $3}' | sort -u)",
-            "tar -xC / --skip-old-files --keep-directory-symlink"
+            "cat >postgresql.tar"
         );
+        return "tar -xf ~/postgresql.tar -C / --skip-old-files --keep-directory-symlink";
+    }
 
     public async Task InstallMariaDbAsync()
     {
