@@ -7,10 +7,8 @@ namespace Dr.Bench.Results;
 /// <summary>Writes the Markdown page and the raw results of the cluster benchmark.</summary>
 internal static class ClusterPage
 {
-    private const string Limits = """
-        Each machine is limited to 30 % of one CPU, because lab machines share one host's CPUs and real machines do not.
-        When all five shared two CPUs without limits, a restore took 0.90 of the script's time, because it kept both CPUs busy throughout.
-        """;
+    private const string Limits =
+        "Each machine is limited to 30 % of one CPU, because lab machines share one host's CPUs and real machines do not.";
 
     private const string FirstRun = """
         Round 0 is the first run on these machines and is excluded from the other results on this page. Its plan has no history,
