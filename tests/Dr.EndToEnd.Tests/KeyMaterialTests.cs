@@ -163,9 +163,11 @@ public sealed class KeyMaterialTests
             var backup = (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(3);
             var shown = (await stage.Stage.Restore("show", "latest").RunAsync(Cancellation)).AssertExitCode(0);
             stage.Identities("keys/identity.age", "escrow/identity.age");
-            (await stage.RestoreAsync(Cancellation)).AssertExitCode(0);
+            var restore = (await stage.RestoreAsync(Cancellation)).AssertExitCode(3);
 
             Assert.Contains("container gone", backup.Output, StringComparison.Ordinal);
+            var finding = Assert.Single(restore.Json["findings"]!.AsArray())!;
+            Assert.Equal("keys.missing rancher: container gone", $"{finding["code"]} {finding["subject"]}");
             Assert.Matches($"{name} +{Image} on here", shown.Output);
             Assert.DoesNotContain("a-canary", backup.Output + backup.Error + shown.Output, StringComparison.Ordinal);
             var restored = await File.ReadAllTextAsync(stage.OnHost($"/etc/dr/containers/{name}.json"), Cancellation);
