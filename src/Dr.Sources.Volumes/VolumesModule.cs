@@ -25,7 +25,7 @@ using Dr.Sources.Volumes.Retention;
 
 namespace Dr.Sources.Volumes;
 
-/// <summary>The files on PersistentVolumes, copied by stock restic into one repository for each cluster.</summary>
+/// <summary>The files on PersistentVolumes, copied by stock restic into one repository for each namespace.</summary>
 public sealed class VolumesModule(VolumeTools tools) : ISourceModule
 {
     public VolumesModule()
@@ -90,9 +90,11 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
     public async Task<IReadOnlyList<Finding>> CheckSharedAsync(
         RestoreSource.FromPoint source,
         CancellationToken cancellationToken
-    ) =>
-        tools.Program is null
-            ?
+    )
+    {
+        if (tools.Program is null)
+        {
+            return
             [
                 new Finding(
                     Severity.Warning,
@@ -101,15 +103,25 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
                     "the volume data was not opened: restic is not installed on this machine",
                     VolumeTools.InstallHint
                 ),
-            ]
-        : await ResticCheck.RunAsync(
-            await LocalRestic.OpenAsync(tools, source, cancellationToken),
-            null,
-            cancellationToken
+            ];
+        }
+
+        var repositories = new PointRepositories(tools, source, null, cancellationToken);
+        var findings = new List<Finding?>();
+        foreach (
+            var snapshot in VolumesFacts.Of(source.Point.Manifest).Snapshots.DistinctBy(snapshot => snapshot.Repository)
         )
-            is { } damage
-            ? [damage]
-        : [];
+        {
+            findings.Add(await ResticCheck.RunAsync(await repositories.OpenAsync(snapshot), null, cancellationToken));
+        }
+
+        return [.. findings.OfType<Finding>()];
+    }
+
+    public bool HasCaptures => true;
+
+    public Task<AddedCaptures> AddCapturesAsync(CaptureQuery query, CancellationToken cancellationToken) =>
+        new LaterCaptures(query).AddAsync(cancellationToken);
 
     /// <remarks>It restores the files of the claims that the same plan restores.</remarks>
     public Inventory Target(ItemRequest request, Inventory inventory)
@@ -188,7 +200,13 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
 
             return inventory with
             {
-                Volumes = new VolumesInventory { IsSample = true },
+                // The databases get half of the deadline, and the other sources need time too.
+                Volumes = new VolumesInventory
+                {
+                    IsSample = true,
+                    Cache = DatabaseProof.CacheIn(context.Sandbox),
+                    ReadLimit = (long?)(context.Options.Bandwidth * context.Options.Deadline.TotalSeconds / 4),
+                },
             };
         }
         catch (DrException exception) when (exception is not IntegrityException)

@@ -10,7 +10,7 @@ public sealed partial class HostScriptTests
 
     private const string OfKubeadmShell = "phase quiet";
 
-    private const string OfNodeRestic = "stock";
+    private const string OfNodeRestic = "lower stock";
 
     private const string OfMySqlLogin = "sql";
     private const string OfSqliteScript = "copy";
@@ -19,7 +19,7 @@ public sealed partial class HostScriptTests
 
     // why: every distribution with systemd has them, as awk, coreutils, diffutils, findutils, grep, sed, tar, util-linux, and with its C library
     private const string OfEveryHost =
-        "awk base64 cat chmod chown chroot cmp cp cut date dd df dirname env find findmnt flock getconf getent grep head id install journalctl ln ls mkdir mkfifo mountpoint mv od readlink rm rmdir sed seq setsid sha256sum sleep sort stat sync systemctl systemd-escape tail tar timeout tr true uname uniq wc xargs";
+        "awk base64 cat chmod chown chroot cmp cp cut date dd df dirname env find findmnt flock getconf getent grep head id install ionice journalctl ln ls mkdir mkfifo mountpoint mv od readlink renice rm rmdir sed seq setsid sha256sum sleep sort stat sync systemctl systemd-escape tail tar timeout tr true uname uniq wc xargs";
 
     /// <summary>
     /// Programs that a host may lack, and their callers. Each entry needs a fallback, or a report that the program is missing.
@@ -52,9 +52,9 @@ public sealed partial class HostScriptTests
         "docker in HostProbe",
         "docker in ServiceTool",
         // only for the hook of a volume, and only the one for the runtime of its pod; a missing one fails the hook
-        "crictl in VolumeCopy",
-        "ctr in VolumeCopy",
-        "docker in VolumeCopy",
+        "crictl in CopyScript",
+        "ctr in CopyScript",
+        "docker in CopyScript",
         // either one takes SQLite's locks; if both are missing, a finding says so
         "perl in SqliteScript",
         "python3 in SqliteScript",
@@ -157,6 +157,7 @@ public sealed partial class HostScriptTests
         source.Contains("HostCommand", StringComparison.Ordinal)
         || source.Contains("KubeadmShell", StringComparison.Ordinal)
         || source.Contains("NodeRestic", StringComparison.Ordinal)
+        || source.Contains("NodeBackup", StringComparison.Ordinal)
         || source.Contains("Restic.RunAsync", StringComparison.Ordinal)
             ? Script()
                 .Matches(source)

@@ -30,6 +30,7 @@ internal static class JsonResults
     public static IReadOnlyList<(string Name, Type Type)> All { get; } =
     [
         ("backup", typeof(BackupReport)),
+        ("backup --namespace", typeof(NamespaceReport)),
         ("check", typeof(CheckReport)),
         ("copy", Nested<CopyCommand>("CopyView")),
         ("diff", typeof(DiffReport)),

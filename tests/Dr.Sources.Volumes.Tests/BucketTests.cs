@@ -182,12 +182,12 @@ public sealed class BucketTests(SharedApiServer servers, SharedMinio minio)
             }
 
             await lab.RunAsync(0, $"dr-restore verify latest --store {store}");
-            configLocks.Add(await owner.LockOfAsync("dr/production/volumes/config"));
+            configLocks.Add(await owner.LockOfAsync($"dr/production/{lab.Repository}/config"));
         }
 
         Assert.InRange(configLocks.Count, 3, 5);
         Assert.InRange(
-            (await owner.VersionsAsync("dr/production/volumes/data/")).Sum(pack => pack.Size) >> 20 ?? 0,
+            (await owner.VersionsAsync($"dr/production/{lab.Repository}/data/")).Sum(pack => pack.Size) >> 20 ?? 0,
             1,
             3
         );

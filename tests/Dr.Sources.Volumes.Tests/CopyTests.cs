@@ -23,12 +23,12 @@ public sealed class CopyTests(SharedApiServer servers)
 
         Directory.Delete(fixture.PathOf("store/dr"), recursive: true);
         await fixture.RunAsync(0, "dr-service prune production --store far");
-        Assert.Single(Directory.GetFiles(fixture.PathOf("far/production/volumes/snapshots")));
+        Assert.Single(Directory.GetFiles(fixture.PathOf($"far/production/{fixture.Repository}/snapshots")));
         fixture.Change("data");
         await fixture.RunAsync(0, "dr-service backup production --accept store");
         var mixed = await fixture.RunAsync(4, "dr-service copy production --json");
         Assert.Equal("copy.differs", (string?)mixed.Json["stores"]![0]!["findings"]![0]!["code"]);
-        Assert.Single(Directory.GetFiles(fixture.PathOf("far/production/volumes/snapshots")));
+        Assert.Single(Directory.GetFiles(fixture.PathOf($"far/production/{fixture.Repository}/snapshots")));
 
         await fixture.RestoreAsync(0, "data", $"{point} --store far");
         Assert.Equal(digest, await fixture.DigestAsync("data"));

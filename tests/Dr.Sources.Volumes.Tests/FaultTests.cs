@@ -125,9 +125,9 @@ public sealed class FaultTests(SharedApiServer servers)
         var pack = Packs(fixture).MaxBy(file => file.Length)!;
         fixture.BeforeCopy = pack.Delete;
 
-        var backup = await fixture.RunAsync(1, "dr-service backup production");
+        var backup = await fixture.RunAsync(4, "dr-service backup production --json");
 
-        Assert.Contains(pack.Name, backup.Error, StringComparison.Ordinal);
+        Assert.Contains(pack.Name, backup.Out, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -93,6 +93,20 @@ public sealed class GatewayTests : IAsyncDisposable
         Assert.True(Assert.Throws<IntegrityException>(gateway.ThrowIfFailed).IsStoreFault);
     }
 
+    [Fact]
+    public async Task No_index_is_stored_after_a_large_pack_that_the_store_has_changed()
+    {
+        var pack = RandomNumberGenerator.GetBytes(ResticWriter.LargeFile);
+        var id = Convert.ToHexStringLower(SHA256.HashData(pack));
+        _store.Overwrite(ObjectKey.Parse($"dr/prod/volumes/data/{id[..2]}/{id}"), pack[1..]);
+        var gateway = Open(_store, GatewayRights.Append);
+
+        await SendAsync(gateway, HttpMethod.Post, $"data/{id}", pack);
+
+        Assert.Equal(HttpStatusCode.Forbidden, await SendAsync(gateway, HttpMethod.Post, $"index/{s_id}", s_content));
+        Assert.True(Assert.Throws<IntegrityException>(gateway.ThrowIfFailed).IsStoreFault);
+    }
+
     [Theory]
     [InlineData("keys")]
     [InlineData("index")]
@@ -108,7 +122,7 @@ public sealed class GatewayTests : IAsyncDisposable
         using var first = new MemoryStream([1]);
         using var second = new MemoryStream([2]);
         await (type == "keys" ? Task.CompletedTask : store.PutAsync(configuration, first, Cancellation));
-        var gateway = Open(store, type == "keys" ? GatewayRights.Initialize : GatewayRights.Append);
+        var gateway = Open(store, writer => new GatewayRights(writer, [type]));
         await SendAsync(gateway, HttpMethod.Get, "config");
         await store.DeleteAsync(configuration, Cancellation);
         await store.PutAsync(configuration, second, Cancellation);
@@ -129,8 +143,8 @@ public sealed class GatewayTests : IAsyncDisposable
 
     private ResticGateway Open(IObjectStore store, Func<ResticWriter, GatewayRights> rights)
     {
-        var files = new ResticFiles(store, new StoreLayout("dr", ClusterName.Parse("prod")));
-        _gateways.Add(new ResticGateway(files, rights(new ResticWriter(store, files, null)), new SystemRandomSource()));
+        var files = new ResticFiles(store, new StoreLayout("dr", ClusterName.Parse("prod")), "volumes");
+        _gateways.Add(new ResticGateway(files, rights(new ResticWriter(store, files)), new SystemRandomSource()));
         return _gateways[^1];
     }
 

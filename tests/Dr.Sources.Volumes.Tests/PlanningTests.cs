@@ -189,6 +189,13 @@ public sealed class PlanningTests
     }
 
     [Theory]
+    [InlineData(100L << 30, "1/30")]
+    [InlineData(11L << 30, "1/100")]
+    [InlineData(1L << 30, "0.048828125%")]
+    public void A_proof_reads_less_if_the_bandwidth_allows_less(long limit, string part) =>
+        Assert.Equal(part, new ProofRotation(0, limit).PartOf(1L << 40));
+
+    [Theory]
     [InlineData("parts of /srv/a not found in the repository index; storing the file again", true)]
     [InlineData("incomplete metadata for /srv/a: xattr.list /srv/a: no such file or directory", true)]
     [InlineData("read /srv/a: input/output error", false)]

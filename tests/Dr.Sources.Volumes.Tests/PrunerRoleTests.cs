@@ -62,7 +62,7 @@ public sealed class PrunerRoleTests(SharedApiServer servers)
         // With Object Lock, the first pack is not repacked.
         Assert.Equal(
             objectLock ? 2 : 1,
-            (await owner.VersionsAsync("dr/production/volumes/data/")).Sum(pack => pack.Size) >> 20
+            (await owner.VersionsAsync($"dr/production/{lab.Repository}/data/")).Sum(pack => pack.Size) >> 20
         );
         var host = bucket.Endpoint!.Authority;
         lab.Programs.WriteSecret(

@@ -11,7 +11,7 @@ internal static class StockRestic
             $$"""
             point={{store}}/dr/production/points/{{point}}
             field() { jq -r ".sources.volumes.snapshots[0].$1" $point/manifest.json; }
-            restic --repo {{store}}/dr/production/volumes --password-file <(age -d -i identity.age $point/volumes/password.zst.age | zstd -d) \
+            restic --repo "{{store}}/dr/production/$(field repository)" --password-file <(age -d -i identity.age $point/volumes/password.zst.age | zstd -d) \
                 --no-lock --no-cache restore "$(field snapshot)" --target stock-{{point}} --verify >&2
             echo "stock-{{point}}$(field snapshotPath)"
             """

@@ -21,11 +21,12 @@ internal sealed class VolumeFixture : IDisposable
 
     private readonly ApiServer _server;
 
-    private VolumeFixture(ApiServer server, string resticFolder)
+    private VolumeFixture(ApiServer server, string resticFolder, TimeSpan stallTimeout)
     {
         _server = server;
         var tools = new VolumeTools(resticFolder, TimeProvider.System, new SystemRandomSource())
         {
+            StallTimeout = stallTimeout,
             Connect = (name, access) =>
             {
                 BeforeCopy();
@@ -82,14 +83,24 @@ internal sealed class VolumeFixture : IDisposable
     public Action BeforeCopy { get; set; } = () => { };
 
     /// <summary>The folder of the restic repository.</summary>
-    public string Stored => PathOf("store/dr/production/volumes");
+    public string Stored => PathOf($"store/dr/production/{Repository}");
+
+    public string Repository => $"volumes/namespaces/{Space}/volumes";
+
+    /// <summary>A second namespace, see <see cref="AddOtherAsync"/>.</summary>
+    public string Other => $"{Space}-other";
 
     /// <summary>Starts a lab with the nodes SPACE-a, SPACE-b and SPACE-c.</summary>
-    public static async Task<VolumeFixture> StartAsync(SharedApiServer servers, string? resticFolder = null)
+    public static async Task<VolumeFixture> StartAsync(
+        SharedApiServer servers,
+        string? resticFolder = null,
+        TimeSpan? stallTimeout = null
+    )
     {
         var fixture = new VolumeFixture(
             await servers.GetAsync(),
-            resticFolder ?? Path.GetDirectoryName(StockTools.Restic)!
+            resticFolder ?? Path.GetDirectoryName(StockTools.Restic)!,
+            stallTimeout ?? TimeSpan.FromHours(1)
         );
         await fixture.ApplyAsync([
             $"kind: Namespace, metadata: {{name: {fixture.Space}}}",
@@ -112,7 +123,7 @@ internal sealed class VolumeFixture : IDisposable
     /// <summary>Adds a claim and its volume, whose directory is named like the claim and has a file <c>random</c>.</summary>
     /// <param name="node">A letter for each node that its affinity allows.</param>
     /// <param name="source">The type of the volume; null for <c>local</c>.</param>
-    public async Task AddAsync(string claim, string node = "a", string? source = null)
+    public async Task AddAsync(string claim, string node = "a", string? source = null, string? space = null)
     {
         Directory.CreateDirectory(PathOf(claim));
         Change(claim);
@@ -120,15 +131,32 @@ internal sealed class VolumeFixture : IDisposable
         await ApplyAsync(
             $$"""
             kind: PersistentVolume, metadata: {name: {{Space}}-{{claim}} }, spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce],
-              {{source ?? $"local: {{path: {PathOf(claim)}}}"}}, claimRef: {namespace: {{Space}}, name: {{claim}} },
+              {{source ?? $"local: {{path: {PathOf(claim)}}}"}}, claimRef: {namespace: {{space
+                ?? Space}}, name: {{claim}} },
               nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [{{nodes}}]}]}] } } }
             """,
             $$"""
-            kind: PersistentVolumeClaim, metadata: {name: {{claim}}, namespace: {{Space}} },
+            kind: PersistentVolumeClaim, metadata: {name: {{claim}}, namespace: {{space ?? Space}} },
               spec: {accessModes: [ReadWriteOnce], volumeName: {{Space}}-{{claim}}, resources: {requests: {storage: 1Gi} } }
             """
         );
     }
+
+    /// <summary>Adds the namespace <see cref="Other"/> with one claim, on the same node.</summary>
+    public async Task AddOtherAsync(string claim)
+    {
+        await ApplyAsync($"kind: Namespace, metadata: {{name: {Other}}}");
+        await AddAsync(claim, space: Other);
+        Programs.Reconfigure("include: [", $"include: [{{namespace: {Other}}}, ");
+    }
+
+    /// <summary>The size of each pack of the first namespace, by its name.</summary>
+    public Dictionary<string, long> Packs() =>
+        Directory.Exists($"{Stored}/data")
+            ? new DirectoryInfo($"{Stored}/data")
+                .EnumerateFiles("*", SearchOption.AllDirectories)
+                .ToDictionary(pack => pack.Name, pack => pack.Length)
+            : [];
 
     /// <summary>Adds a pod that never runs.</summary>
     public Task UseAsync(string claim, string node = "a", string pod = "user", bool isReadOnly = false) =>

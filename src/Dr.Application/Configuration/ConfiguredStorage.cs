@@ -1,5 +1,7 @@
 using Dr.Catalogs;
 using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.Hosts;
+using Dr.Leases;
 using Dr.Modules.Sources;
 using Dr.Opening;
 using Dr.Retention;
@@ -32,6 +34,14 @@ public static class ConfiguredStorage
         {
             Copies = [.. configuration.Copies.Select(copy => copy.Name)],
             IsCopy = configuration.Original is not null,
+            Leases = new StoreLeases(store, layout, new LinuxLeaseHolders(), environment.Clock),
+            Clock = environment.Clock,
+            Trusted = keys.ReadTrusted,
+            Sign = content =>
+            {
+                using var key = keys.ReadSigningKey();
+                return key.Sign(content);
+            },
         };
     }
 

@@ -7,16 +7,13 @@ namespace Dr.Application.Configuration;
 public static class ConfiguredStore
 {
     public static IObjectStore Open(StoreOptions options, ProgramEnvironment environment) =>
-        options.Settings.Open(environment);
+        options.Settings.Open(environment, options.Limits);
 
     /// <summary>A read-only view that cannot be cast back to the writable store.</summary>
     public static IObjectReader OpenReader(StoreOptions options, ProgramEnvironment environment) =>
-        new ReaderHalf(Open(options, environment), options.Reading);
+        new ReaderHalf(Open(options, environment));
 
-    private sealed class ReaderHalf(IObjectReader store, BandwidthLimiter? limiter)
-        : IObjectReader,
-            ILockReader,
-            IDisposable
+    private sealed class ReaderHalf(IObjectReader store) : IObjectReader, ILockReader, IDisposable
     {
         public string Description => store.Description;
 
@@ -25,19 +22,8 @@ public static class ConfiguredStore
         public Task<DateTimeOffset?> FindLockAsync(ObjectKey key, CancellationToken cancellationToken) =>
             ((ILockReader)store).FindLockAsync(key, cancellationToken);
 
-        public async Task<Stream> OpenAsync(
-            ObjectKey key,
-            long offset,
-            long? count,
-            CancellationToken cancellationToken
-        )
-        {
-            var stored = await store.OpenAsync(key, offset, count, cancellationToken);
-            // Documents are small and not rate-limited, so that a listing does not wait behind the proof of another cluster.
-            return limiter is not null && key.ToString().EndsWith(StoreLayout.SealedSuffix, StringComparison.Ordinal)
-                ? limiter.Slow(stored)
-                : stored;
-        }
+        public Task<Stream> OpenAsync(ObjectKey key, long offset, long? count, CancellationToken cancellationToken) =>
+            store.OpenAsync(key, offset, count, cancellationToken);
 
         public Task<ObjectEntry?> FindAsync(ObjectKey key, CancellationToken cancellationToken) =>
             store.FindAsync(key, cancellationToken);

@@ -12,6 +12,7 @@ internal static class RetentionBinding
     public static Func<RetentionPolicy, RetentionPolicy> BindOver(YamlSection section)
     {
         var atLeast = section.Optional<int?>("atLeast", text => AtLeastOne(text), null);
+        var hourly = OptionalCount(section, "hourly");
         var (daily, weekly) = (OptionalCount(section, "daily"), OptionalCount(section, "weekly"));
         var (monthly, yearly) = (OptionalCount(section, "monthly"), OptionalCount(section, "yearly"));
         var unattended = section.Optional<bool?>("unattended", text => YamlValues.Boolean(text), null);
@@ -19,6 +20,7 @@ internal static class RetentionBinding
         return policy => new RetentionPolicy
         {
             AtLeast = atLeast ?? policy.AtLeast,
+            Hourly = hourly ?? policy.Hourly,
             Daily = daily ?? policy.Daily,
             Weekly = weekly ?? policy.Weekly,
             Monthly = monthly ?? policy.Monthly,

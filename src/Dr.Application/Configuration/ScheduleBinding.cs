@@ -14,6 +14,7 @@ internal static class ScheduleBinding
         new()
         {
             Backup = section.Optional("backup", Cron, defaults.Backup),
+            Volumes = section.Optional("volumes", Cron, defaults.Volumes),
             Proof = section.Optional("proof", Proof, defaults.Proof),
             ProofAfterBackup = section.Optional("proof", text => text == AfterBackup, defaults.ProofAfterBackup),
             Prune = section.Optional("prune", Prune, defaults.Prune),

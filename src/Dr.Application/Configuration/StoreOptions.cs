@@ -16,13 +16,13 @@ public sealed record StoreOptions
     public string Prefix { get; init; } = "";
 
     /// <summary>
-    /// The limit in bytes per second for the uploads of <c>dr-service</c>, and separately for its reads of points. All clusters share it.
+    /// The limit in bytes per second for the uploads of <c>dr-service</c>, and separately for its downloads. All clusters share it.
     /// Null for no limit.
     /// </summary>
     public long? Bandwidth { get; init; }
 
-    /// <summary>The rate limit for reading points. Only <c>dr-service</c> sets it; a restore is never throttled.</summary>
-    public BandwidthLimiter? Reading { get; init; }
+    /// <summary>Enforces <see cref="Bandwidth"/>. Only <c>dr-service</c> sets it; a restore is never throttled.</summary>
+    public StoreLimits? Limits { get; init; }
 
     internal string? Location => Settings.Locate(Prefix);
 

@@ -27,6 +27,8 @@ public sealed class MomentChoice(
     /// <inheritdoc cref="ReplayPlanner.DefersVerification"/>
     public bool DefersVerification { get; init; }
 
+    public CaptureChoice Captures => new(points, modules);
+
     /// <param name="text">The point as the user wrote it. <c>latest</c> and <c>latest-proven</c> mean the newest before the moment.</param>
     /// <param name="moment">An offset is a revision of etcd, unless it names its source.</param>
     /// <param name="needed">The parts that must reach the moment, if they were ever followed.</param>
@@ -50,7 +52,7 @@ public sealed class MomentChoice(
         needed = [.. needed.Union(readable.Select(CarrierOf))];
         var bases = new BasePoints(listing, moment);
         var chosen =
-            (chains.Count > 0 || moment == new RestoreMoment() ? bases.Choose(text, needed, PositionOf) : null)
+            (chains.Count > 0 || NeedsNoChanges(moment, needed) ? bases.Choose(text, needed, PositionOf) : null)
             ?? throw await bases.NotCoveredAsync(points.Segments, null, cancellationToken);
         var (point, wanted) = (
             chosen.Point,
@@ -72,13 +74,14 @@ public sealed class MomentChoice(
         var changed = replays.Where(pair =>
             moment.Time is not null || pair.Value.End > pair.Value.Start || carried.ContainsKey(pair.Key)
         );
-        return Source(point, changed.ToDictionary(), at) with
+        var result = Source(point, changed.ToDictionary(), at) with
         {
             Choice = chosen.Note,
             IsExactMoment = moment.Time is not null,
             Lacking = [.. new BasePoints(listing, moment).ReplayedLosses(point, replays)],
             Moments = point.Sources.Intersect(wanted).ToDictionary(source => source, MomentOf),
         };
+        return await Captures.AddAsync(result, text, moment.Time, needed, cancellationToken);
 
         SourceMoment MomentOf(string source)
         {
@@ -177,7 +180,7 @@ public sealed class MomentChoice(
         CatalogListing listing
     )
     {
-        // A source such as the volumes has no stored changes, so a point is its newest state.
+        // A source such as the keys has no stored changes, so a point is its newest state.
         ends = modules.Any(module => module.Name == CarrierOf(source) && module.Changes is not null) ? ends : [];
         var newest = listing.Points.FirstOrDefault(entry =>
             entry.OwnState != PointState.Suspect && entry.Point.HasUsable(source)
@@ -205,6 +208,10 @@ public sealed class MomentChoice(
                 ),
         };
     }
+
+    private bool NeedsNoChanges(RestoreMoment moment, IReadOnlyList<string> needed) =>
+        moment.Offset is null
+        && (moment.Time is null || modules.Any(module => module.HasCaptures && needed.Contains(module.Name)));
 
     private string CarrierOf(string part) => new PartCatalog(modules).CarrierOf(part);
 

@@ -7,7 +7,6 @@ using Dr.Drills;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Wording;
 using Dr.Manifests;
 using Dr.Modules.Restores;
 using Dr.Proofs;
@@ -186,7 +185,11 @@ public sealed class DrillRun : IDisposable
         VerificationReport? opened = null;
         try
         {
-            opened = await OpenAsync(source.Point, times, cancellationToken);
+            opened = await new DrillReading(_points, _recorder, _configuration.Store.Limits, _clock).OpenAsync(
+                source.Point,
+                times,
+                cancellationToken
+            );
             var seen = await trial.RunAsync(source, times, cancellationToken);
             await _recorder.RecordAsync(source.Point, seen, cancellationToken);
             return seen with
@@ -214,24 +217,6 @@ public sealed class DrillRun : IDisposable
     // Without this, the evidence of a partial point would look like that of a complete one.
     private static LeftOut Gap(string source) =>
         new(source, "the point is partial, and lacks some or all of this data");
-
-    private async Task<VerificationReport> OpenAsync(
-        RecoveryPoint point,
-        StepTimes times,
-        CancellationToken cancellationToken
-    )
-    {
-        var startedAt = _clock.GetTimestamp();
-        var report = await times.TimeAsync(
-            "drill/open",
-            "read and open every stored object",
-            progress => _points.Verifying(VerificationDepth.Opened, progress).RunAsync(point, cancellationToken),
-            seen => ($"{HumanText.Count(seen.ObjectsChecked, "object")}, {HumanText.Size(seen.BytesRead)}", seen.Passed)
-        );
-        var seconds = _clock.GetElapsedTime(startedAt).TotalSeconds;
-        await _recorder.RecordAsync(point, report, seconds, cancellationToken);
-        return report;
-    }
 
     private DrillReport Report(
         RecoveryPoint point,

@@ -55,7 +55,7 @@ internal sealed class ChangesProof(
         }
 
         var older = (await points.ListAsync(cancellationToken)).Points.Where(entry =>
-            entry.Point.Id < point.Id && entry.OwnState != PointState.Suspect
+            entry.Point.Id < point.Id && !entry.Point.IsInterim && entry.OwnState != PointState.Suspect
         );
         var (covered, findings) = (new List<CoveredPart>(), new List<Finding>());
         foreach (var module in _modules.Where(module => module.Changes is not null && followed.Contains(module.Name)))

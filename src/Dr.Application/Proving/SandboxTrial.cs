@@ -39,11 +39,14 @@ public sealed class SandboxTrial(
         IProgress<RunEvent> progress
     ) =>
         new(
-            cluster.Proof,
+            cluster.Proof with
+            {
+                Bandwidth = configuration.Store.Limits is null ? null : configuration.Store.Bandwidth,
+            },
             PointProof.FolderOf(configuration, cluster),
             environment,
             progress,
-            configuration.Store.Reading
+            configuration.Store.Limits?.Downloads
         );
 
     /// <exception cref="LeaseHeldException">Another proof is running in the folder.</exception>

@@ -65,8 +65,17 @@ internal static class RequestedItems
     {
         if (item.Moment is not null && source.Moments.TryGetValue(item.Part, out var moment))
         {
-            item = item.State == ItemState.Older ? item : item with { Moment = moment.Reached };
-            item = moment.Shortfall is null ? item : item.AtBest(ItemState.Older, moment.Shortfall);
+            item =
+                item.State == ItemState.Older || moment.ExactItems is not null
+                    ? item
+                    : item with
+                    {
+                        Moment = moment.Reached,
+                    };
+            item =
+                moment.Shortfall is null || moment.ExactItems?.Contains(item.Name) == true
+                    ? item
+                    : item.AtBest(ItemState.Older, moment.Shortfall);
         }
         return source.Point.Unusable.Contains(item.Part)
             ? item.AtBest(
@@ -90,7 +99,9 @@ internal static class RequestedItems
         if (
             source.IsExactMoment
             && data.Count > 0
-            && data.TrueForAll(part => !source.Replays.ContainsKey(part) && source.Moments[part].Shortfall is not null)
+            && data.TrueForAll(part =>
+                !source.Replays.ContainsKey(part) && source.Moments[part] is { Shortfall: not null, ExactItems: null }
+            )
         )
         {
             throw new DrException(

@@ -36,7 +36,7 @@ public sealed record ClusterVerdict(
             seen.Worst == Severity.Critical ? ProtectionState.Unprotected
                 : findings.Exists(finding => finding.IsDegrading)
                 || seen.NewestProven is null
-                || seen.Sources.Any(source => source.Moment is null)
+                || seen.Sources.Any(source => source.Moment is null || !source.IsComplete)
                     ? ProtectionState.Attention
                 : ProtectionState.Protected,
             seen.Sources,

@@ -118,7 +118,10 @@ public sealed class RestoreReach(DrConfiguration configuration, ClusterOptions c
 
         // Data of unknown age is at least as new as that of an earlier point.
         var moment = usable.Select(earlier => earlier.MomentOf(source)).FirstOrDefault(time => time is not null);
-        var isComplete = !point.Gaps.Contains(source) && lacking.Count == 0;
+        var isPending =
+            point.FilesCapturedAt is not null
+            && point.Manifest.Findings.Any(finding => PointGaps.PendingSource(finding) == source);
+        var isComplete = !point.Gaps.Contains(source) && !isPending && lacking.Count == 0;
         var reached = new RestorableSource(source, moment, point.Id, false, isComplete) { Lacking = lacking };
         findings.AddRange(
             RecentProven(seen)

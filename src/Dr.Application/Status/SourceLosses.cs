@@ -18,7 +18,7 @@ public static class SourceLosses
                 .. point.Missing.Union(protection.Sources.SelectMany(source => source.Lacking)),
                 .. point
                     .Manifest.Findings.Where(finding =>
-                        PointGaps.IncompleteSource(finding) is not null
+                        (PointGaps.IncompleteSource(finding) ?? PointGaps.PendingSource(finding)) is not null
                         || finding.Code.EndsWith(".not-protected", StringComparison.Ordinal)
                     )
                     .Select(finding => $"{finding.Code.Split('.')[0]}:{finding.Subject}")

@@ -10,14 +10,12 @@ namespace Dr.Capture;
 
 /// <summary>Seals one artifact into the store and verifies it by reading it back.</summary>
 /// <param name="recipients">Used unless the artifact has its own recipients.</param>
-/// <param name="limiter">The rate limit that all uploads share; null for no limit.</param>
 public sealed class ArtifactSealer(
     IObjectStore store,
     StoreLayout layout,
     IReadOnlyList<Recipient> recipients,
     IRandomSource random,
-    IProgress<RunEvent> progress,
-    BandwidthLimiter? limiter = null
+    IProgress<RunEvent> progress
 )
 {
     /// <exception cref="DrException">The source or the store failed, or the bytes read back differ from those sent.</exception>
@@ -79,8 +77,7 @@ public sealed class ArtifactSealer(
     }
 
     // Progress is reported because other runs treat a job that is silent for long as hung and stop waiting for it.
-    private ProgressStream Sent(Stream content, string step) =>
-        new(limiter?.Slow(content) ?? content, step, null, progress);
+    private ProgressStream Sent(Stream content, string step) => new(content, step, null, progress);
 
     private async Task ReadBackAsync(ObjectKey key, SealedDigests sent, CancellationToken cancellationToken)
     {

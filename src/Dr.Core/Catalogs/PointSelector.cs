@@ -123,7 +123,12 @@ public static class PointSelector
 
     // Points that cannot be read count too, or it would silently mean an older one.
     private static RecoveryPointId? PreviousId(CatalogListing listing) =>
-        listing.Ids.Union(listing.Refused).OrderDescending().Select(id => (RecoveryPointId?)id).ElementAtOrDefault(1);
+        listing
+            .Ids.Union(listing.Refused)
+            .Except(listing.Points.Skip(1).Where(entry => entry.Point.IsInterim).Select(entry => entry.Point.Id))
+            .OrderDescending()
+            .Select(id => (RecoveryPointId?)id)
+            .ElementAtOrDefault(1);
 
     private static bool IsUnread(CatalogEntry entry) => entry.Refusal is not null;
 

@@ -23,6 +23,9 @@ public sealed record PointSummary(
     /// <inheritdoc cref="CatalogEntry.Archived"/>
     public ObjectKey? Archived { get; init; }
 
+    /// <inheritdoc cref="Manifests.RecoveryPoint.IsInterim"/>
+    public bool IsInterim { get; init; }
+
     internal static PointSummary Of(CatalogEntry entry)
     {
         var point = entry.Point;
@@ -42,6 +45,7 @@ public sealed record PointSummary(
         )
         {
             Archived = entry.Archived,
+            IsInterim = point.IsInterim,
         };
     }
 }

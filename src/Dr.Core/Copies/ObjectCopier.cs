@@ -8,15 +8,13 @@ using Dr.Stores;
 namespace Dr.Copies;
 
 /// <summary>Copies objects of one cluster from one store to another, and verifies both ends against a known digest.</summary>
-/// <param name="BandwidthLimiter">Limits uploads; null for no limit.</param>
 public sealed record ObjectCopier(
     IObjectReader Source,
     StoreLayout From,
     IObjectStore Target,
     StoreLayout To,
     IReadOnlyList<TrustedKey> Trusted,
-    IProgress<RunEvent> Progress,
-    BandwidthLimiter? BandwidthLimiter = null
+    IProgress<RunEvent> Progress
 )
 {
     public TimeProvider Clock { get; init; } = TimeProvider.System;
@@ -38,7 +36,7 @@ public sealed record ObjectCopier(
         var step = $"copy/{key}";
         await using var original = await Source.OpenAsync(key, 0, null, cancellationToken);
         await using var verified = new VerifiedStream(original, digest, $"{key} in {Source.Description}");
-        await using var sent = new ProgressStream(BandwidthLimiter?.Slow(verified) ?? verified, step, null, Progress);
+        await using var sent = new ProgressStream(verified, step, null, Progress);
         await PutAsync(key, sent, digest, cancellationToken);
         return verified.Size;
     }

@@ -64,8 +64,15 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
         ];
         var missing = CopySelection.Missing(source, target);
         var wanted = missing.Count == 0 ? [] : await WantedAsync(missing, source, target, cancellationToken);
-        await using var lease = await AcquireAsync(wanted.Count > 0, cancellationToken);
-        var report = await CopySharedAsync(lease, cancellationToken);
+        var needsSharedData = wanted.Exists(point => point.HasSharedData) || await LacksSharedAsync(cancellationToken);
+        // Records are written without a lease.
+        await using var lease =
+            wanted.Count > 0 || needsSharedData ? await leases.AcquireAsync("copy", cancellationToken) : null;
+        await using var dataLease = needsSharedData
+            ? await leases.ForSharedData().AcquireAsync("copy", cancellationToken)
+            : null;
+        await SweepAsync(lease, cancellationToken);
+        var report = needsSharedData ? await CopySharedAsync(cancellationToken) : new CopyReport();
         // A proof must not vouch for a point whose shared objects the target lacks.
         var mayVouch = report.Findings.Count == 0;
         report = report.Add(await CopyRecordsAsync(source, target, mayVouch, cancellationToken));
@@ -113,29 +120,26 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
         return [.. missing.Select(entry => entry.Point).Where(point => kept.Contains(point.Id))];
     }
 
-    /// <returns>Null if only records are to be written.</returns>
-    private async Task<Lease?> AcquireAsync(bool hasPoints, CancellationToken cancellationToken) =>
-        hasPoints
-        || await Shared
+    private ValueTask<bool> LacksSharedAsync(CancellationToken cancellationToken) =>
+        Shared
             .ToAsyncEnumerable()
             .AnyAsync(
                 async (shared, stop) => (await new SharedCopier(objects, shared).MissingAsync(stop)).Count > 0,
                 cancellationToken
-            )
-            ? await leases.AcquireAsync("copy", cancellationToken)
-            : null;
+            );
 
-    private async Task<CopyReport> CopySharedAsync(Lease? lease, CancellationToken cancellationToken)
+    // The sweep only saves space, and the target's account may lack the permission.
+    private Task SweepAsync(Lease? lease, CancellationToken cancellationToken) =>
+        lease is null
+            ? Task.CompletedTask
+            : new UnfinishedPutsSweep(objects.Target, objects.To.Root).RunAsync(cancellationToken);
+
+    private async Task<CopyReport> CopySharedAsync(CancellationToken cancellationToken)
     {
         var report = new CopyReport();
-        if (lease is not null)
+        foreach (var shared in Shared)
         {
-            // The sweep only saves space, and the target's account may lack the permission.
-            await new UnfinishedPutsSweep(objects.Target, objects.To.Root).RunAsync(cancellationToken);
-            foreach (var shared in Shared)
-            {
-                report = report.Add(await new SharedCopier(objects, shared).RunAsync(cancellationToken));
-            }
+            report = report.Add(await new SharedCopier(objects, shared).RunAsync(cancellationToken));
         }
 
         return report;

@@ -36,6 +36,22 @@ public sealed class StoreLeases(IObjectStore store, StoreLayout layout, ILeaseHo
         return new Lease(_log, taken, number + 1, clock, cancellationToken);
     }
 
+    /// <summary>The lease of a part of the data, see <see cref="StoreLayout.Scope"/>.</summary>
+    public StoreLeases For(string scope) => new(store, layout with { Scope = scope }, holders, clock);
+
+    /// <summary>Keeps a prune of the data that points share apart from another one, and from a copy into this store.</summary>
+    public StoreLeases ForSharedData() => For("shared");
+
+    /// <summary>Fails as <see cref="AcquireAsync"/> would if another run holds the lease. Writes nothing.</summary>
+    public async Task RequireFreeAsync(CancellationToken cancellationToken)
+    {
+        var (number, newest) = await _log.ReadAsync(cancellationToken);
+        if (_log.Holding(newest) is { } held && !await IsAbandonedAsync(held, number, cancellationToken))
+        {
+            throw _log.Held(held);
+        }
+    }
+
     /// <summary>The lease that appears to be held now; null if it is free. Writes nothing.</summary>
     public async Task<LeaseDocument?> FindHeldAsync(CancellationToken cancellationToken) =>
         _log.Holding((await _log.ReadAsync(cancellationToken)).Newest);

@@ -30,7 +30,7 @@ public sealed class LockCheck(
         CancellationToken cancellationToken
     )
     {
-        if (store is not ILockReader { LockPeriod: { } period } locks)
+        if (point.IsInterim || store is not ILockReader { LockPeriod: { } period } locks)
         {
             return [];
         }

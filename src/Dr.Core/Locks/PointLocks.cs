@@ -27,6 +27,9 @@ public sealed class PointLocks(
     // Limits how long unused data stays in the bucket.
     private static readonly TimeSpan s_maxReserve = TimeSpan.FromDays(30);
 
+    // Captures upload objects while others are being locked. Those are older than the marker, and it does not cover them.
+    private static readonly TimeSpan s_overlap = TimeSpan.FromHours(6);
+
     /// <summary>The store that decides which shared objects are in use, if the point is copied from there.</summary>
     public (IObjectReader Store, StoreLayout Layout)? Original { get; init; }
 
@@ -41,7 +44,9 @@ public sealed class PointLocks(
 
         try
         {
-            foreach (var source in shared.Where(source => source.KeysOf(layout, manifest).Any()))
+            // An interim point must not wait for the locks of a large repository. The point that follows extends them.
+            var sources = manifest.IsInterim() ? [] : shared.Where(source => source.KeysOf(layout, manifest).Any());
+            foreach (var source in sources)
             {
                 await LockSharedAsync(locking, period, source, manifest.Id, cancellationToken);
             }
@@ -122,7 +127,7 @@ public sealed class PointLocks(
             .ToHashSet();
         var keys = await store
             .ListAsync(layout.SharedPrefix(source.Source), cancellationToken)
-            .Where(entry => entry.ModifiedAt >= since && inUse.Contains(entry.Key))
+            .Where(entry => entry.ModifiedAt + s_overlap >= since && inUse.Contains(entry.Key))
             .Select(entry => entry.Key)
             .ToListAsync(cancellationToken);
         if (keys.Count > 0)

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dr.Findings;
 using Dr.Json;
@@ -50,6 +51,10 @@ public sealed record Manifest
 
     /// <summary>Whether the capture had warnings. The point can still be restored.</summary>
     public bool IsDegraded() => Findings.Any(finding => finding.IsDegrading);
+
+    /// <summary>It was committed while a source was still being captured. A point with that data follows, and is proven in its place.</summary>
+    public bool IsInterim() =>
+        Sources.Any(source => (source.Value as JsonObject)?["isInterim"]?.GetValueKind() == JsonValueKind.True);
 
     /// <summary>Every sealed object of the point: the artifacts, then the contents.</summary>
     public IEnumerable<ArtifactEntry> Objects() => Artifacts.Append(Contents);

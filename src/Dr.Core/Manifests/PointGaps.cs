@@ -26,6 +26,10 @@ public static class PointGaps
     /// <summary>Whether a finding reports data that was captured in a state that never existed. The rest of its source is good.</summary>
     public static bool IsInconsistency(Finding finding) => finding.Code.Split('.') is [_, "inconsistent"];
 
+    /// <summary>The source of which a finding reports an item whose first capture has not ended; null for other findings.</summary>
+    public static string? PendingSource(Finding finding) =>
+        finding.Code.Split('.') is [var source, "pending"] ? source : null;
+
     /// <inheritdoc cref="Describe"/>
     public static string? DescribeGaps(this RecoveryPoint point) => Describe(point.Gaps, point.Missing);
 }

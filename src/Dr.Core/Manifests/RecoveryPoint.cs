@@ -19,6 +19,8 @@ public sealed class RecoveryPoint
         (StartedAt, CompletedAt) = (manifest.StartedAt, manifest.CompletedAt);
         StoredSize = manifest.Objects().Sum(entry => entry.StoredSize);
         IsDegraded = manifest.IsDegraded();
+        IsInterim = manifest.IsInterim();
+        FilesCapturedAt = manifest.Sources.Min(source => SourceFacts.FilesCapturedAt(source.Value));
         HasSeveralRecipients = manifest.Contents.Recipients.Count > 1;
         HasKeysApart = manifest.Artifacts.Any(entry =>
             entry.Name.IsKeyMaterial && manifest.Contents.Recipients.Except(entry.Recipients).Any()
@@ -71,6 +73,12 @@ public sealed class RecoveryPoint
 
     /// <inheritdoc cref="Manifest.IsDegraded"/>
     public bool IsDegraded { get; }
+
+    /// <inheritdoc cref="Manifest.IsInterim"/>
+    public bool IsInterim { get; }
+
+    /// <inheritdoc cref="SourceFacts.FilesCapturedAt"/>
+    public DateTimeOffset? FilesCapturedAt { get; }
 
     /// <summary>Whether more than one identity opens it.</summary>
     internal bool HasSeveralRecipients { get; }

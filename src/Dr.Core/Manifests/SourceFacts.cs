@@ -19,6 +19,12 @@ public static class SourceFacts
             ? size
             : null;
 
+    /// <summary>Files are captured apart from the point. <c>oldestCapture</c> is when the oldest ones were; null if it is absent.</summary>
+    public static DateTimeOffset? FilesCapturedAt(JsonNode? facts) =>
+        (facts as JsonObject)?["oldestCapture"] is JsonValue value && value.TryGetValue<DateTimeOffset>(out var time)
+            ? time
+            : null;
+
     /// <summary>A source lists under <c>keeps</c> the earlier points that have a better state of some of its data.</summary>
     public static IEnumerable<PointReference> KeptPoints(JsonNode? facts) =>
         from kept in ((facts as JsonObject)?["keeps"] as JsonArray ?? []).OfType<JsonObject>()
@@ -34,7 +40,7 @@ public static class SourceFacts
     {
         if ((facts as JsonObject)?["behind"] is not JsonObject behind)
         {
-            return startedAt;
+            return FilesCapturedAt(facts) is { } files && files < startedAt ? files : startedAt;
         }
 
         return behind["moment"] is JsonValue value && value.TryGetValue<DateTimeOffset>(out var moment)

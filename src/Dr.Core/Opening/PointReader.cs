@@ -100,6 +100,14 @@ public sealed class PointReader(IObjectReader reader, StoreLayout layout, IReadO
             cancellationToken
         );
 
+    /// <summary>Decrypts a short secret that was encrypted with age alone.</summary>
+    /// <exception cref="KeyException">No identity matches.</exception>
+    public string OpenSecret(byte[] encrypted)
+    {
+        using var plain = new StreamReader(AgeStage.ForOpening(identities).Open(new MemoryStream(encrypted)));
+        return plain.ReadToEnd();
+    }
+
     /// <summary>Opens one sealed object and compares what is expected of it.</summary>
     internal async Task OpenObjectAsync(
         RecoveryPointId id,

@@ -47,7 +47,9 @@ public sealed record ClusterProtection
         NewestProven?.Point is { } newest
             ? newest
                 .Gaps.Select(source => (Source: (string?)source, Since: ProvenCopyOf(source)))
-                .DefaultIfEmpty((null, newest.StartedAt))
+                .Append(
+                    (null, newest.FilesCapturedAt is { } files && files < newest.StartedAt ? files : newest.StartedAt)
+                )
                 .MinBy(source => source.Item2)
             : null;
 

@@ -48,7 +48,8 @@ internal static class ProtectionRules
         var isCaptureLate = seen.At - seen.Past.First().Point.StartedAt > seen.Objective.RecoveryPoint;
         var text =
             seen.OldestSource?.Source is { } source ? $"no complete copy of {source} was proven in {Hours(age)}"
-            : seen.NewestProven is { } proven ? $"the newest proven point, {proven.Point.Id}, is {Hours(age)} old"
+            : seen.NewestProven is { } proven
+                ? $"the {(proven.Point.FilesCapturedAt < proven.Point.StartedAt ? "oldest volume in the " : "")}newest proven point, {proven.Point.Id}, is {Hours(age)} old"
             : $"no point was proven in {Hours(age)}";
         yield return new Finding(
             Severity.Critical,
@@ -141,7 +142,7 @@ internal static class ProtectionRules
     private static IEnumerable<Finding> Unchecked(ClusterProtection seen)
     {
         // The newest point may still be waiting for its check, but the previous one should have been checked.
-        if (!seen.IsCheckedHere && !seen.Listing.Points.Take(2).Any(IsChecked))
+        if (!seen.IsCheckedHere && !seen.Listing.Points.Where(entry => !entry.Point.IsInterim).Take(2).Any(IsChecked))
         {
             yield return new Finding(
                 Severity.Warning,

@@ -40,6 +40,9 @@ public sealed record PointFacts(
     /// <inheritdoc cref="Catalogs.CatalogEntry.DatabaseProofs"/>
     public IReadOnlyList<Proof> DatabaseProofs { get; init; } = [];
 
+    /// <inheritdoc cref="RecoveryPoint.IsInterim"/>
+    public bool IsInterim { get; init; }
+
     public bool LacksSharedData { get; init; }
 
     /// <inheritdoc cref="Catalogs.CatalogEntry.MayBeIntact"/>

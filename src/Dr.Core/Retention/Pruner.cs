@@ -51,6 +51,17 @@ public sealed class Pruner(
     /// <exception cref="Errors.LeaseHeldException">Another run holds the lease, or has taken it over.</exception>
     public async Task<PruneReport> RunAsync(Func<PrunePlan, int> atMost, CancellationToken cancellationToken)
     {
+        var report = await RemovePointsAsync(atMost, cancellationToken);
+        foreach (var data in Shared)
+        {
+            report = report with { Findings = [.. report.Findings.Union(await data.PruneAsync(cancellationToken))] };
+        }
+
+        return report;
+    }
+
+    private async Task<PruneReport> RemovePointsAsync(Func<PrunePlan, int> atMost, CancellationToken cancellationToken)
+    {
         await using var lease = await PruneLease.AcquireAsync(leases, store, catalog.Layout, cancellationToken);
         var facts = await ReadAsync(cancellationToken);
         var plan = await PlanAsync(facts, clock.GetUtcNow(), cancellationToken);
@@ -87,7 +98,7 @@ public sealed class Pruner(
         var held = await lease.RequireAsync(cancellationToken);
         foreach (var data in Shared)
         {
-            refused.AddRange(await data.PruneAsync(held, cancellationToken));
+            refused.AddRange(await data.ExpireAsync(policy, held, cancellationToken));
         }
 
         if (removed.Count > 0)
@@ -113,6 +124,14 @@ public sealed class Pruner(
     private async Task<RetentionFacts> ReadAsync(CancellationToken cancellationToken)
     {
         var facts = await new RetentionReader(store, catalog).ReadAsync(cancellationToken);
+        foreach (var data in Shared)
+        {
+            facts = facts with
+            {
+                Bases = [.. facts.Bases, .. await data.FindBasesAsync(policy, catalog, cancellationToken)],
+            };
+        }
+
         return Segments is null
             ? facts
             : facts with

@@ -1,5 +1,6 @@
 using Dr.Catalogs;
 using Dr.Findings;
+using Dr.Manifests;
 
 namespace Dr.Retention;
 
@@ -17,6 +18,9 @@ public sealed record RetentionFacts(
 {
     /// <summary>What happens to each chain of segments.</summary>
     public IReadOnlyList<ChainDecision> Chains { get; init; } = [];
+
+    /// <inheritdoc cref="ISharedData.FindBasesAsync"/>
+    public IReadOnlyList<PointReference> Bases { get; init; } = [];
 
     /// <summary>Until when the store refuses deletion. Queried only for ids that would otherwise be removed.</summary>
     public IReadOnlyDictionary<RecoveryPointId, DateTimeOffset> Locks { get; init; } =

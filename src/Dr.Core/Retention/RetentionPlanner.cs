@@ -54,6 +54,7 @@ public static class RetentionPlanner
             .. facts
                 .Chains.Where(chain => chain.Base == point.Id)
                 .Select(chain => $"base of the stored changes of {chain.Chain.Source}"),
+            .. facts.Bases.Where(kept => kept.Point == point.Id).Select(kept => kept.Reason),
             .. Locked(point.Id, facts, now),
         ];
         return new PruneDecision(

@@ -7,6 +7,9 @@ public sealed record RetentionPolicy
     /// <summary>The newest points, whatever their day: the one from before an upgrade and the one after it.</summary>
     public int AtLeast { get; init; } = 3;
 
+    /// <summary>For files that are captured between points. Two days: a mistake that is noticed the next day.</summary>
+    public int Hourly { get; init; } = 48;
+
     /// <summary>Two weeks: damage that is noticed only after a holiday.</summary>
     public int Daily { get; init; } = 14;
 

@@ -66,6 +66,7 @@ internal sealed class RetentionReader(IObjectReader reader, Catalog catalog)
             Missing = entry.Point.Missing,
             Shrunk = entry.Point.Shrunk,
             Keeps = entry.Point.Keeps,
+            IsInterim = entry.Point.IsInterim,
             DatabaseProofs = [.. entry.DatabaseProofs],
             LacksSharedData = entry.MissingShared.Count > 0,
             MayBeIntact = entry.MayBeIntact,

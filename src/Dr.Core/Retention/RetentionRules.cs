@@ -125,7 +125,9 @@ internal static class RetentionRules
 
     private static IEnumerable<Verdict> Count(RetentionPolicy policy, IEnumerable<PointFacts> points)
     {
-        var counted = points.OrderByDescending(point => point.Id).ToList();
+        // An interim point that the next one has replaced must not displace the point of another night.
+        var ordered = points.OrderByDescending(point => point.Id).ToList();
+        var counted = ordered.Where((point, index) => index == 0 || !IsReplaced(point, ordered[index - 1])).ToList();
         return counted
             .Take(policy.AtLeast)
             .Select(point => new Verdict(
@@ -135,6 +137,9 @@ internal static class RetentionRules
             ))
             .Concat(PeriodRule.Of(policy).SelectMany(rule => rule.Evaluate(counted, policy.TimeZone)));
     }
+
+    private static bool IsReplaced(PointFacts point, PointFacts next) =>
+        point.IsInterim && !next.IsInterim && !point.Sources.Except(next.Sources).Any();
 
     // Counted separately, so that suspect points never displace good ones.
     private static Verdict Suspect(Verdict verdict) =>

@@ -6,4 +6,8 @@ namespace Dr.Runs;
 /// <param name="Text">For display: the title at the start, the result at the end, or the reason for a failure.</param>
 /// <param name="Done">Bytes done so far; null if the step has no size.</param>
 /// <param name="Total">Bytes expected; null if unknown.</param>
-public sealed record RunEvent(string Step, RunEventKind Kind, string Text, long? Done = null, long? Total = null);
+public sealed record RunEvent(string Step, RunEventKind Kind, string Text, long? Done = null, long? Total = null)
+{
+    /// <summary>The recent rate; null if the step does not measure it.</summary>
+    public long? BytesPerSecond { get; init; }
+}

@@ -21,6 +21,9 @@ public sealed record DueJob(DateTimeOffset? Backup, DateTimeOffset? Verification
     // Tonight's point may still be in progress, and triggers its own verification.
     private static readonly TimeSpan s_surelyNoPoint = TimeSpan.FromHours(6);
 
+    // The point that replaces an interim one follows within an hour. If it does not, the interim point is checked.
+    private static readonly TimeSpan s_interim = TimeSpan.FromHours(2);
+
     /// <remarks>If the newest point is future-dated, its jobs are due now, with a time in the future.</remarks>
     /// <param name="lastBackup">The last scheduled time of a backup; null if there was none.</param>
     /// <param name="lastProof">The same for proofs.</param>
@@ -32,7 +35,11 @@ public sealed record DueJob(DateTimeOffset? Backup, DateTimeOffset? Verification
         DateTimeOffset now
     )
     {
-        var newest = listing.Points.Count > 0 ? listing.Points[0].Point.CompletedAt : (DateTimeOffset?)null;
+        var awaitsNext =
+            listing.Points is [{ Point: { IsInterim: true } interim }, ..]
+            && (now - interim.CompletedAt).Duration() < s_interim;
+        var newest =
+            listing.Points.Count > 0 && !awaitsNext ? listing.Points[0].Point.CompletedAt : (DateTimeOffset?)null;
         var suspect = newest is not null && listing.Points[0].HasFailed;
         return new DueJob(
             Wanted(policy, lastBackup, now) is { } backup && !listing.HasPointSince(backup, now) ? backup : null,

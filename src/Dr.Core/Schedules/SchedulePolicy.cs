@@ -13,6 +13,9 @@ public sealed record SchedulePolicy
     /// <summary>Null: never.</summary>
     public CronText? Backup { get; init; } = CronText.Parse("0 2 * * *");
 
+    /// <summary>Further backups of the files on volumes. Null: only with each backup.</summary>
+    public CronText? Volumes { get; init; }
+
     /// <summary>Null: never, or after each backup.</summary>
     public CronText? Proof { get; init; }
 

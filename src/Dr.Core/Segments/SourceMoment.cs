@@ -12,6 +12,9 @@ public sealed record SourceMoment(DateTimeOffset Reached, string? Shortfall)
     // The sources of a cluster store their last segments at different times.
     private static readonly TimeSpan s_toleratedLag = TimeSpan.FromMinutes(2);
 
+    /// <summary>If each item has a moment of its own: the items to which the shortfall does not apply. Otherwise null.</summary>
+    public IReadOnlySet<string>? ExactItems { get; init; }
+
     /// <summary>For the data of the point itself. If its moment is unknown, the point's start is the latest that it can be.</summary>
     public static SourceMoment ForPoint(string source, RecoveryPoint point) =>
         point.MomentOf(source) is { } moment

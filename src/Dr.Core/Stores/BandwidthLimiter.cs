@@ -8,22 +8,28 @@ public sealed class BandwidthLimiter(long bytesPerSecond, TimeProvider clock)
     private readonly Lock _lock = new();
     private readonly long _started = clock.GetTimestamp();
     private TimeSpan _paidUntil;
+    private TimeSpan _priorityPaidUntil;
 
     /// <summary>Wraps the content in a rate-limited stream that owns it.</summary>
-    public Stream Slow(Stream content) => new PacedStream(content, this);
+    /// <param name="isBulk">Whether it gets only the bandwidth that the other streams leave.</param>
+    public Stream Slow(Stream content, bool isBulk = false) => new PacedStream(content, this, isBulk);
 
     /// <summary>What so many bytes take at least.</summary>
     public TimeSpan TimeOf(long bytes) => TimeSpan.FromSeconds((double)bytes / bytesPerSecond);
 
-    private async ValueTask PassAsync(int bytes, CancellationToken cancellationToken)
+    private async ValueTask PassAsync(int bytes, bool isBulk, CancellationToken cancellationToken)
     {
         TimeSpan wait;
         lock (_lock)
         {
             var now = clock.GetElapsedTime(_started);
-            var from = _paidUntil > now ? _paidUntil : now;
-            _paidUntil = from + TimeOf(bytes);
-            wait = _paidUntil - now - s_ahead;
+            _paidUntil = (_paidUntil > now ? _paidUntil : now) + TimeOf(bytes);
+            if (!isBulk)
+            {
+                _priorityPaidUntil = (_priorityPaidUntil > now ? _priorityPaidUntil : now) + TimeOf(bytes);
+            }
+
+            wait = (isBulk ? _paidUntil : _priorityPaidUntil) - now - s_ahead;
         }
 
         if (wait > TimeSpan.Zero)
@@ -32,7 +38,7 @@ public sealed class BandwidthLimiter(long bytesPerSecond, TimeProvider clock)
         }
     }
 
-    private sealed class PacedStream(Stream content, BandwidthLimiter limiter) : ForwardReadStream
+    private sealed class PacedStream(Stream content, BandwidthLimiter limiter, bool isBulk) : ForwardReadStream
     {
         public override async ValueTask<int> ReadAsync(
             Memory<byte> buffer,
@@ -40,7 +46,7 @@ public sealed class BandwidthLimiter(long bytesPerSecond, TimeProvider clock)
         )
         {
             var count = await content.ReadAsync(buffer, cancellationToken);
-            await limiter.PassAsync(count, cancellationToken);
+            await limiter.PassAsync(count, isBulk, cancellationToken);
             return count;
         }
 

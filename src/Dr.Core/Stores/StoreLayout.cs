@@ -23,7 +23,13 @@ public sealed record StoreLayout(string Prefix, ClusterName Cluster)
 
     public string DrillsPrefix => $"{Root}drills/";
 
-    public string LeasesPrefix => $"{Root}leases/";
+    /// <summary>Names a part of the cluster's data that has a lease of its own; null for the lease of the points.</summary>
+    public string? Scope { get; init; }
+
+    public string ScopesPrefix => $"{Root}scopes/";
+
+    // The released bucket policies allow writers to delete below */leases/.
+    public string LeasesPrefix => Scope is null ? $"{Root}leases/" : $"{ScopesPrefix}{Scope}/leases/";
 
     public string SegmentsPrefix => $"{Root}segments/";
 
@@ -75,7 +81,7 @@ public sealed record StoreLayout(string Prefix, ClusterName Cluster)
     public ObjectKey Probe(string name) => ObjectKey.Parse($"{Root}probes/{name}");
 
     /// <summary>Whether the key is a lease, a marker or a probe. Dr deletes those routinely.</summary>
-    public bool IsTemporary(ObjectKey key) => $"{key}"[Root.Length..].Split('/')[0] is "leases" or "probes";
+    public bool IsTemporary(ObjectKey key) => $"{key}"[Root.Length..].Split('/')[0] is "leases" or "scopes" or "probes";
 
     /// <summary>A prefix of this layout as it is in another store.</summary>
     public string In(StoreLayout other, string prefix) => other.Root + prefix[Root.Length..];

@@ -188,6 +188,11 @@ public sealed class StateChoice(
                                 : SourceMoment.ForPoint(part, source.Point).Shortfall
                         )
                 )
+                {
+                    ExactItems = source.Moments.GetValueOrDefault(part)?.ExactItems is null
+                        ? null
+                        : new HashSet<string>(),
+                }
             ),
         };
 
@@ -200,7 +205,8 @@ public sealed class StateChoice(
         if ((await points.Segments.OutlineAsync(null, cancellationToken)).Count == 0)
         {
             var chosen = await points.OpenForRestoreAsync(point, needed, cancellationToken);
-            return new(chosen.Point, points.Opening()) { Choice = chosen.Note };
+            var source = new RestoreSource.FromPoint(chosen.Point, points.Opening()) { Choice = chosen.Note };
+            return await moments.Captures.AddAsync(source, point, null, needed, cancellationToken);
         }
 
         return await moments.ChooseAsync(point, new RestoreMoment(), needed, cancellationToken);

@@ -20,6 +20,9 @@ public sealed class FileSystemObjectStore(FileSystemStoreOptions options, TimePr
 
     public string Description => _root.Path;
 
+    /// <summary>Null for no limit.</summary>
+    public StoreLimits? Limits { get; init; }
+
     public StoreCapabilities Capabilities =>
         StoreCapabilities.AtomicCreate | StoreCapabilities.AtomicCreateOfAnySize | StoreCapabilities.Mountable;
 
@@ -34,7 +37,7 @@ public sealed class FileSystemObjectStore(FileSystemStoreOptions options, TimePr
         }
 
         using var incoming = Mapped("put", path, () => IncomingFile.Create(_root.Path, random));
-        await incoming.FillAsync(content, cancellationToken);
+        await incoming.FillAsync(Limits?.Upload(key, content) ?? content, cancellationToken);
         Mapped("put", path, () => Publish(incoming, path));
     }
 
@@ -53,7 +56,8 @@ public sealed class FileSystemObjectStore(FileSystemStoreOptions options, TimePr
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
         _root.EnsureReady();
         var path = _root.PathOf(key);
-        return Task.FromResult<Stream>(Mapped("open", path, () => Open(path, offset, count, cancellationToken)));
+        var stored = Mapped("open", path, () => Open(path, offset, count, cancellationToken));
+        return Task.FromResult(Limits?.Download(key, stored) ?? stored);
     }
 
     public Task<ObjectEntry?> FindAsync(ObjectKey key, CancellationToken cancellationToken)

@@ -21,8 +21,8 @@ public sealed class FileSystemStoreOptions : IStoreSettings
 
     public string Describe(string prefix) => Root;
 
-    public IObjectStore Open(ProgramEnvironment environment) =>
-        new FileSystemObjectStore(this, environment.Clock, environment.Random);
+    public IObjectStore Open(ProgramEnvironment environment, StoreLimits? limits) =>
+        new FileSystemObjectStore(this, environment.Clock, environment.Random) { Limits = limits };
 
     public (IStoreSettings, string) MovedFrom(IStoreSettings old, string oldPrefix, string prefix) =>
         (this, Directory.Exists(Path.Combine(Root, oldPrefix)) ? oldPrefix : "");

@@ -65,6 +65,9 @@ public sealed class S3ObjectStore
     public TimeSpan? LockPeriod =>
         _asOf is null && _options.ObjectLock is { } rule ? TimeSpan.FromDays(rule.RetainDays) : null;
 
+    /// <summary>Null for no limit.</summary>
+    public StoreLimits? Limits { get; init; }
+
     public StoreCapabilities Capabilities =>
         _options.EffectiveConditionalPuts switch
         {
@@ -92,7 +95,13 @@ public sealed class S3ObjectStore
         try
         {
             var until = _locking?.Until ?? default;
-            var version = await PutAsync(key, content, mark, inParts, cancellationToken);
+            var version = await PutAsync(
+                key,
+                Limits?.Upload(key, content) ?? content,
+                mark,
+                inParts,
+                cancellationToken
+            );
             if (_locking is not null)
             {
                 await _locking.LockAsync(key.ToString(), version, until, keepsMode: false, cancellationToken);
@@ -115,11 +124,14 @@ public sealed class S3ObjectStore
         await DeleteAsync(key, version, cancellationToken);
     }
 
-    public Task<Stream> OpenAsync(ObjectKey key, long offset, long? count, CancellationToken cancellationToken)
+    public async Task<Stream> OpenAsync(ObjectKey key, long offset, long? count, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
-        return _asOf?.OpenAsync(key, offset, count, cancellationToken)
-            ?? _reader.OpenAsync(key, null, offset, count, cancellationToken);
+        var stored = await (
+            _asOf?.OpenAsync(key, offset, count, cancellationToken)
+            ?? _reader.OpenAsync(key, null, offset, count, cancellationToken)
+        );
+        return Limits?.Download(key, stored) ?? stored;
     }
 
     public async Task<ObjectEntry?> FindAsync(ObjectKey key, CancellationToken cancellationToken) =>

@@ -114,7 +114,7 @@ public sealed record S3StoreOptions : IStoreSettings
 
     public string Describe(string prefix) => $"s3://{Bucket}/{prefix} {Endpoint}";
 
-    public IObjectStore Open(ProgramEnvironment environment)
+    public IObjectStore Open(ProgramEnvironment environment, StoreLimits? limits)
     {
         var (ca, retry) = (
             Ca ?? environment.Variable("AWS_CA_BUNDLE"),
@@ -123,7 +123,10 @@ public sealed record S3StoreOptions : IStoreSettings
                 OnRetry = environment.OnStoreRetry,
             }
         );
-        return new S3ObjectStore(this with { Ca = ca, Retry = retry }, environment.Clock, environment.Random);
+        return new S3ObjectStore(this with { Ca = ca, Retry = retry }, environment.Clock, environment.Random)
+        {
+            Limits = limits,
+        };
     }
 
     public IStoreSettings WithRetry(Func<RetryOptions, RetryOptions> change) => this with { Retry = change(Retry) };

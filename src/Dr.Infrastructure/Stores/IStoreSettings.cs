@@ -25,7 +25,7 @@ public interface IStoreSettings
     string Describe(string prefix);
 
     /// <summary>Sends no request.</summary>
-    IObjectStore Open(ProgramEnvironment environment);
+    IObjectStore Open(ProgramEnvironment environment, StoreLimits? limits);
 
     IStoreSettings WithRetry(Func<RetryOptions, RetryOptions> change) => this;
 

@@ -49,4 +49,21 @@ public static class HumanText
     public static string Time(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss'Z'");
 
     public static string Count(long count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
+
+    /// <summary>For example <c>1.2 GiB of 4.0 GiB, 20 MiB/s, 2m 20s left</c>, without what is unknown.</summary>
+    public static string Transfer(long done, long? total, long? bytesPerSecond)
+    {
+        var text = total > 0 ? $"{Size(done)} of {Size(total.Value)}" : Size(done);
+        if (bytesPerSecond is not > 0)
+        {
+            return text;
+        }
+
+        text += $", {Size(bytesPerSecond.Value)}/s";
+        // A copy that has almost stopped would overflow the estimate.
+        var seconds = (total - done) / bytesPerSecond;
+        return seconds is > 0 and < int.MaxValue
+            ? $"{text}, {Duration(TimeSpan.FromSeconds(seconds.Value))} left"
+            : text;
+    }
 }

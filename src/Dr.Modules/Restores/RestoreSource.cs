@@ -4,6 +4,7 @@ using Dr.Drills;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.KeyMaterial;
+using Dr.Json;
 using Dr.Manifests;
 using Dr.Modules.Topology;
 using Dr.Opening;
@@ -60,7 +61,15 @@ public abstract record RestoreSource
         private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
 
         // A restore needs the manifest for each artifact, and a point unpacks it again unless a reference is held.
-        private readonly Manifest _manifest = Point.Manifest;
+        private Manifest Manifest { get; init; } = Point.Manifest;
+
+        /// <summary>This source with the manifest of <see cref="Sources.AddedCaptures"/>. No proof can be recorded for it.</summary>
+        public FromPoint With(Manifest manifest) =>
+            this with
+            {
+                Point = new RecoveryPoint(manifest, DrJson.ToBytes(manifest)),
+                Manifest = manifest,
+            };
 
         public override RestoreOrigin Origin =>
             Base?.Origin
@@ -101,11 +110,11 @@ public abstract record RestoreSource
             from pair in (origin.Offsets ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries)
             select (pair.Split('=')[0], long.Parse(pair.Split('=')[1], CultureInfo.InvariantCulture));
 
-        public override IReadOnlyList<string> Holds => [.. _manifest.Sources.Select(source => source.Key)];
+        public override IReadOnlyList<string> Holds => [.. Manifest.Sources.Select(source => source.Key)];
 
-        public override KeyFacts? Keys => KeyFacts.Of(_manifest);
+        public override KeyFacts? Keys => KeyFacts.Of(Manifest);
 
-        public override IReadOnlyList<Finding> Findings => _manifest.Findings;
+        public override IReadOnlyList<Finding> Findings => Manifest.Findings;
 
         /// <inheritdoc cref="ChosenPoint.Note"/>
         public string? Choice { get; init; }

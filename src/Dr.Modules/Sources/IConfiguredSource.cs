@@ -41,6 +41,11 @@ public interface IConfiguredSource
     /// <summary>Called when the capture of this source begins, so that a wrong setting fails this source only.</summary>
     ISource CreateSource(SourceContext context);
 
+    /// <summary>Does the part of a backup that may take hours, before the point begins and without the cluster's lease.</summary>
+    /// <returns>What takes the place of <see cref="CreateSource"/>; null if there is no such part.</returns>
+    Task<Func<SourceContext, ISource>?> PrepareAsync(SourceContext context, CancellationToken cancellationToken) =>
+        Task.FromResult<Func<SourceContext, ISource>?>(null);
+
     /// <summary>The names that <c>backup --accept SOURCE:NAME</c> takes. Changes nothing.</summary>
     Task<IReadOnlyList<string>> ListAcceptableAsync(SourceContext context, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<string>>([]);

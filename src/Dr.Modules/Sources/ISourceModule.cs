@@ -71,6 +71,13 @@ public interface ISourceModule
     /// <summary>The objects of that data, for checking and copying them; null if it has none.</summary>
     ISharedObjects? SharedObjects => null;
 
+    /// <summary>Whether it also captures data between points, see <see cref="AddCapturesAsync"/>.</summary>
+    bool HasCaptures => false;
+
+    /// <summary>Adds such captures to a point that holds the source.</summary>
+    Task<AddedCaptures> AddCapturesAsync(CaptureQuery query, CancellationToken cancellationToken) =>
+        throw new NotSupportedException($"{Name} has no captures");
+
     /// <summary>Opens that data with the point's keys, and checks that it has all that the point needs.</summary>
     Task<IReadOnlyList<Finding>> CheckSharedAsync(
         RestoreSource.FromPoint source,

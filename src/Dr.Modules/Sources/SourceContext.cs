@@ -31,11 +31,16 @@ public sealed record SourceContext(
     /// <summary>Set for a capture and a check.</summary>
     public SourceStorage? Storage { get; init; }
 
+    public SourceStorage RequiredStorage => Storage ?? throw new InvalidOperationException("this needs the store");
+
     /// <summary>Where the stock programs are installed.</summary>
     public ProofOptions Programs { get; init; } = new();
 
     /// <summary>What the user accepts in its present state, each as <c>SOURCE</c> or <c>SOURCE:NAME</c>.</summary>
     public IReadOnlyList<string> Accepted { get; init; } = [];
+
+    /// <summary>Set for a backup by the service.</summary>
+    public CaptureJobs? Jobs { get; init; }
 
     public RecoveryPoint? Newest => Recent.FirstOrDefault();
 

@@ -1,5 +1,8 @@
 using Dr.Catalogs;
+using Dr.Leases;
 using Dr.Opening;
+using Dr.Pipelines.Age;
+using Dr.Signing;
 using Dr.Stores;
 
 namespace Dr.Modules.Sources;
@@ -22,8 +25,17 @@ public sealed record SourceStorage(
     /// <summary>Whether this store is one of them.</summary>
     public bool IsCopy { get; init; }
 
-    /// <summary>Limits uploads; null if they are unlimited.</summary>
-    public BandwidthLimiter? BandwidthLimiter { get; init; }
+    public required StoreLeases Leases { get; init; }
+
+    public required TimeProvider Clock { get; init; }
+
+    public required Func<IReadOnlyList<TrustedKey>> Trusted { get; init; }
+
+    /// <summary>Returns the signature of a document.</summary>
+    public required Func<byte[], byte[]> Sign { get; init; }
+
+    /// <summary>Those of the points. Set only for a backup.</summary>
+    public IReadOnlyList<Recipient> Recipients { get; init; } = [];
 
     /// <summary>If this store is a copy, lists the objects in the primary. Empty for the primary itself, and if that cannot be read.</summary>
     public Func<ISharedObjects, CancellationToken, Task<IReadOnlyList<SharedObject>>> ListPrimaryAsync { get; init; } =

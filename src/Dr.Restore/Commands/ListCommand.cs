@@ -173,6 +173,11 @@ internal sealed class ListCommand : DrCommand
             yield return PointGaps.Describe(point.Gaps, point.Missing) ?? "degraded at capture";
         }
 
+        if (point.Interim)
+        {
+            yield return "interim: volumes were still being copied";
+        }
+
         if (point.Held)
         {
             yield return "held";

@@ -109,6 +109,16 @@ internal sealed class MomentOptions
                     await invocation.WaitForAsync(points.Reader.Description, points.OpenAsync(text, cancellationToken)),
                     reader
                 );
+        if (source.At is null)
+        {
+            source = await new CaptureChoice(points, invocation.Modules()).CompleteAsync(
+                source,
+                text,
+                parts ?? source.Holds,
+                cancellationToken
+            );
+        }
+
         if (source.Choice is { } choice)
         {
             invocation.Warn(choice);

@@ -201,7 +201,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         var source = new RestoreSource.FromPoint(chosen.Point, reader) { Choice = chosen.Note };
         try
         {
-            return source with
+            source = source with
             {
                 NewerChanges = await MomentOptions
                     .ChoiceOf(invocation, points, null)
@@ -212,8 +212,14 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         {
             // The point does not depend on the segments.
             invocation.Warn($"cannot determine whether newer changes are stored for --at: {exception.Message}");
-            return source;
         }
+
+        return await new CaptureChoice(points, invocation.Modules()).CompleteAsync(
+            source,
+            text,
+            needed,
+            cancellationToken
+        );
     }
 
     // A user with only a file and a few machines may have no dr.yaml.

@@ -48,7 +48,8 @@ internal sealed record ListedPoint(
     bool Held,
     IReadOnlyList<string> Gaps,
     IReadOnlyList<string> Missing,
-    bool Archived
+    bool Archived,
+    bool Interim
 )
 {
     public static ListedPoint Of(PointSummary point, KnownHolds holds) =>
@@ -64,7 +65,8 @@ internal sealed record ListedPoint(
             holds.ByPoint.Contains(point.Id),
             point.Gaps,
             point.Missing,
-            point.Archived is not null
+            point.Archived is not null,
+            point.IsInterim
         );
 
     // All keys may be in escrow, or their hosts may have been down. The list must show this to a user who needs the keys.

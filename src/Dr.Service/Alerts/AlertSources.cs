@@ -13,6 +13,9 @@ internal sealed record AlertSources(IReadOnlySet<string> Sources, IReadOnlySet<s
             configuration.Alerts.Channels.Select(channel => channel.Name).ToHashSet()
         );
 
+    /// <summary>The source of a namespace is below that of its kind of job.</summary>
+    public bool Has(string source) => Sources.Contains(string.Join('/', source.Split('/').Take(2)));
+
     private static IEnumerable<string> SourcesOf(ClusterOptions cluster, JobCapabilities abilities) =>
         Enum.GetValues<JobKind>()
             .Where(kind => abilities.Has(cluster, kind))

@@ -40,7 +40,8 @@ internal sealed record AlertState
         // A job that failed here may since have succeeded on another machine or in a manual run.
         var (outages, seen) = (
             Outages,
-            Seen.ToDictionary(entry => entry.Key, entry => entry.Value.After(entry.Key, protection))
+            Seen.Where(entry => !entry.Value.IsTakenOver(entry.Key, protection))
+                .ToDictionary(entry => entry.Key, entry => entry.Value.After(entry.Key, protection))
         );
         if (Outages.GetValueOrDefault(cluster) is { Ended: null } lasting)
         {
@@ -90,7 +91,8 @@ internal sealed record AlertState
             return this;
         }
 
-        var source = SourceOf(outcome.Item.Cluster, outcome.Item.Kind);
+        var ofKind = SourceOf(outcome.Item.Cluster, outcome.Item.Kind);
+        var source = outcome.Item.Namespace is { } space ? $"{ofKind}/{space}" : ofKind;
         var last = Seen.GetValueOrDefault(source);
         if (last?.At > outcome.EndedAt && last.At - outcome.EndedAt < s_betweenInstances)
         {
@@ -101,11 +103,14 @@ internal sealed record AlertState
         var alerts = JobAlerts
             .Of(outcome, last?.Alerts ?? [])
             .Where(alert => alert.Code != Codes.Schedule.Late || IsNews(outcome));
+        // A follow-up comes within minutes, and must not end the alert about a late backup before it is sent.
+        var late = outcome.Item.Part is null ? [] : last?.Alerts.Where(alert => alert.Code == Codes.Schedule.Late);
+        alerts = alerts.UnionBy(late ?? [], alert => alert.Key);
         var isNight = outcome.IsGood && outcome.Item.Kind is JobKind.Backup or JobKind.Prove;
         return this with
         {
             Seen = Seen.With(source, new Observation(outcome.EndedAt, [.. alerts]) { DueAt = outcome.Item.DueAt }),
-            Done = outcome.IsGood ? Done.With(source, outcome.EndedAt) : Done,
+            Done = outcome.IsGood ? Done.With(ofKind, outcome.EndedAt) : Done,
             GoodSince = GoodSince ?? (isNight ? outcome.EndedAt : null),
         };
     }
@@ -133,15 +138,15 @@ internal sealed record AlertState
     /// <summary>Drops sources that are no longer monitored, whose alerts would never resolve. The resolution notice gives the reason.</summary>
     public AlertState Only(AlertSources watched)
     {
-        var forgotten = Seen.Where(entry => !IsOfService(entry.Key) && !watched.Sources.Contains(entry.Key))
+        var forgotten = Seen.Where(entry => !IsOfService(entry.Key) && !watched.Has(entry.Key))
             .SelectMany(entry => entry.Value.Alerts)
             .Select(alert => alert.Key)
             .ToHashSet();
         return this with
         {
-            Seen = Seen.Where(entry => watched.Sources.Contains(entry.Key)).ToDictionary(),
-            Outages = Outages.Where(entry => watched.Sources.Contains(entry.Key)).ToDictionary(),
-            Done = Done.Where(entry => watched.Sources.Contains(entry.Key)).ToDictionary(),
+            Seen = Seen.Where(entry => watched.Has(entry.Key)).ToDictionary(),
+            Outages = Outages.Where(entry => watched.Has(entry.Key)).ToDictionary(),
+            Done = Done.Where(entry => watched.Has(entry.Key)).ToDictionary(),
             Open = Open.ToDictionary(
                 entry => entry.Key,
                 entry =>

@@ -1,6 +1,7 @@
 using Dr.Findings;
 using Dr.Protection;
 using Dr.Service.Work;
+using Dr.Sources.Volumes.Format;
 
 namespace Dr.Service.Alerts;
 
@@ -23,6 +24,19 @@ internal sealed record Observation(DateTimeOffset At, IReadOnlyList<Alert> Alert
     /// <param name="seen">The polled cluster, which may differ from the source's.</param>
     public Observation After(string source, ClusterProtection seen) =>
         WithoutOlderFindings(source, seen).WithoutSettled(source, seen);
+
+    /// <summary>Whether this is about the capture of a namespace, and a later point now reports its state. It may have been deleted.</summary>
+    public bool IsTakenOver(string source, ClusterProtection seen) =>
+        source.StartsWith($"{AlertState.SourceOf(seen.Cluster, JobKind.Volumes)}/", StringComparison.Ordinal)
+        && seen.Past.FirstOrDefault()?.Point is { } newest
+        && newest.StartedAt > At
+        && (
+            Alerts.Count == 0
+            || (
+                VolumesFacts.Of(newest.Manifest).Captures is { } captures
+                && !captures.Pending.Concat(captures.Failed).Contains(source.Split('/')[^1])
+            )
+        );
 
     // A later backup, such as one that accepts a change, replaces the findings of this one.
     private Observation WithoutOlderFindings(string source, ClusterProtection seen) =>

@@ -12,5 +12,9 @@ internal sealed record ApiRunning(
     IReadOnlyList<RunEvent> Steps
 )
 {
-    public static ApiRunning Of(RunningJob work) => new(work.Item.Cluster, work.Item.Kind, work.StartedAt, work.Steps);
+    /// <summary>Null unless the job captures one.</summary>
+    public string? Namespace { get; init; }
+
+    public static ApiRunning Of(RunningJob work) =>
+        new(work.Item.Cluster, work.Item.Kind, work.StartedAt, work.Steps) { Namespace = work.Item.Namespace };
 }

@@ -23,20 +23,22 @@ internal sealed class BackupComposition : IDisposable
     private readonly DrConfiguration _configuration;
     private readonly ClusterOptions _cluster;
     private readonly ProgramEnvironment _environment;
-    private readonly BandwidthLimiter? _limiter;
+
     private readonly SigningKey _signingKey;
     private readonly IReadOnlyList<TrustedKey> _trusted;
     private readonly IReadOnlyList<Recipient> _recipients;
     private readonly IObjectStore _store;
+    private readonly IDisposable? _ownConnections;
     private readonly StoreLayout _layout;
 
+    /// <param name="store">A connection to share with other jobs; null to open one.</param>
     /// <exception cref="KeyException">A key is missing.</exception>
     /// <exception cref="DrException">The cluster has nothing to capture (<see cref="ErrorCode.Usage"/>).</exception>
     public BackupComposition(
         DrConfiguration configuration,
         ClusterOptions cluster,
         ProgramEnvironment environment,
-        BandwidthLimiter? limiter
+        IObjectStore? store = null
     )
     {
         if (!cluster.HasSource)
@@ -48,21 +50,50 @@ internal sealed class BackupComposition : IDisposable
             );
         }
 
-        (_configuration, _cluster, _environment, _limiter) = (configuration, cluster, environment, limiter);
+        (_configuration, _cluster, _environment) = (configuration, cluster, environment);
         _recipients = ConfiguredKeys.ReadRecipients(cluster);
         var keys = new ConfiguredKeys(configuration, environment.Variable);
         _signingKey = keys.ReadSigningKey();
         _trusted = [_signingKey.Public, .. TrustedBy(keys)];
-        _store = ConfiguredStore.Open(configuration.Store, environment);
+        _store = store ?? ConfiguredStore.Open(configuration.Store, environment);
+        _ownConnections = store is null ? _store as IDisposable : null;
         _layout = new StoreLayout(configuration.Store.Prefix, cluster.Name);
     }
 
     /// <inheritdoc cref="SourceContext.Accepted"/>
     public IReadOnlyList<string> Accepted { get; init; } = [];
 
-    /// <summary>The rate limiter for uploads. Backups of several clusters must share one.</summary>
-    public static BandwidthLimiter? LimiterOf(DrConfiguration configuration, ProgramEnvironment environment) =>
-        configuration.Store.Bandwidth is { } bandwidth ? new BandwidthLimiter(bandwidth, environment.Clock) : null;
+    /// <inheritdoc cref="SourceContext.Jobs"/>
+    public CaptureJobs? Jobs { get; init; }
+
+    /// <summary>For the capture of namespaces. It has no recent points.</summary>
+    public SourceContext ContextOf(IProgress<RunEvent> progress) =>
+        _configuration.ContextOf(_cluster, [], _environment, progress) with
+        {
+            Accepted = Accepted,
+            Jobs = Jobs,
+            Storage = ConfiguredStorage.Of(_store, _layout, _configuration, _environment) with
+            {
+                Catalog = () => new Catalog(_store, _layout, _trusted),
+                Trusted = () => _trusted,
+                Sign = content => _signingKey.Sign(content),
+                DeriveSecret = _signingKey.DeriveSecret,
+                Recipients = _recipients,
+            },
+        };
+
+    /// <summary>The same with the recent points, and the points with which a backup is compared.</summary>
+    /// <exception cref="DrException">A name in <see cref="Accepted"/> is unknown.</exception>
+    public async Task<(SourceContext Context, IReadOnlyList<RecoveryPoint> Compared)> ReadContextAsync(
+        IProgress<RunEvent> progress,
+        CancellationToken cancellationToken
+    )
+    {
+        var context = ContextOf(progress) with { Recent = await ReadRecentAsync(cancellationToken) };
+        var compared = context.Recent.Count > 0 ? context.Recent : await ReadRecentOfCopiesAsync(cancellationToken);
+        await AcceptedNames.RequireKnownAsync(_cluster.Sources, context, compared, cancellationToken);
+        return (context, compared);
+    }
 
     /// <param name="inspection">See <see cref="BackupRun"/>. Null to create a point unconditionally.</param>
     public async Task<BackupReport> RunAsync(
@@ -73,27 +104,25 @@ internal sealed class BackupComposition : IDisposable
     {
         var clock = _environment.Clock;
         var random = _environment.Random;
-        var catalog = new Catalog(_store, _layout, _trusted);
-        var recent = await catalog.ReadRecentAsync(clock.GetUtcNow() - Shrinkage.Memory, cancellationToken);
-        var context = _configuration.ContextOf(_cluster, recent, _environment, progress) with
+        var (context, compared) = await ReadContextAsync(progress, cancellationToken);
+        var sources = new List<ISource>();
+        foreach (var source in _cluster.Sources)
         {
-            Accepted = Accepted,
-            Storage = ConfiguredStorage.Of(_store, _layout, _configuration, _environment) with
-            {
-                BandwidthLimiter = _limiter,
-            },
-        };
-        var compared = recent.Count > 0 ? recent : await ReadRecentOfCopiesAsync(cancellationToken);
-        await AcceptedNames.RequireKnownAsync(_cluster.Sources, context, compared, cancellationToken);
+            var prepared = await source.PrepareAsync(context, cancellationToken);
+            // Other runs may have added points meanwhile.
+            context = prepared is null ? context : context with { Recent = await ReadRecentAsync(cancellationToken) };
+            sources.Add(new DeferredSource(source.Name, () => (prepared ?? source.CreateSource)(context)));
+        }
+
         var run = new BackupRun(
-            [.. _cluster.Sources.Select(source => new DeferredSource(source.Name, () => source.CreateSource(context)))],
+            sources,
             _store,
             _layout,
-            new ArtifactSealer(_store, _layout, _recipients, random, progress, _limiter),
+            new ArtifactSealer(_store, _layout, _recipients, random, progress),
             new StoreLeases(_store, _layout, new LinuxLeaseHolders(), clock),
             _signingKey,
             ProgramIdentity.Of(ServiceIdentity.Name),
-            recent,
+            context.Recent,
             clock,
             random,
             progress,
@@ -102,7 +131,7 @@ internal sealed class BackupComposition : IDisposable
         {
             // Accepting one item does not accept a loss in the rest of its source.
             Accepted = [.. Accepted.Where(item => !item.Contains(':', StringComparison.Ordinal)).Distinct()],
-            Compared = compared,
+            Compared = context.Recent.Count > 0 ? context.Recent : compared,
             LockAsync = new PointLocks(_store, _layout, SourceModules.SharedObjects(_environment), clock).LockAsync,
         };
         return await run.RunAsync(cancellationToken);
@@ -122,8 +151,14 @@ internal sealed class BackupComposition : IDisposable
     public void Dispose()
     {
         _signingKey.Dispose();
-        (_store as IDisposable)?.Dispose();
+        _ownConnections?.Dispose();
     }
+
+    private Task<IReadOnlyList<RecoveryPoint>> ReadRecentAsync(CancellationToken cancellationToken) =>
+        new Catalog(_store, _layout, _trusted).ReadRecentAsync(
+            _environment.Clock.GetUtcNow() - Shrinkage.Memory,
+            cancellationToken
+        );
 
     // After the loss of the primary store, only a copy knows what the sources held, and its prunes must keep that point.
     private async Task<IReadOnlyList<RecoveryPoint>> ReadRecentOfCopiesAsync(CancellationToken cancellationToken)

@@ -5,31 +5,59 @@ using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
 using Dr.Manifests;
+using Dr.Modules.Sources;
+using Dr.Proofs;
 using Dr.Runs;
 using Dr.Schedules;
+using Dr.Service.Queues;
+using Dr.Service.Scheduling;
 using Dr.Service.Watching;
 using Dr.Service.Work;
-using Dr.Stores;
+using Dr.Sources.Volumes.Format;
 
 namespace Dr.Service.Backups;
 
 /// <summary>The scheduled <c>dr-service backup</c>. Creates one point per due time, however many instances start it.</summary>
-internal sealed class BackupJob(DrConfiguration configuration, ProgramEnvironment environment, ClusterCatalogs catalogs)
-    : IClusterJob
+internal sealed class BackupJob(
+    DrConfiguration configuration,
+    ProgramEnvironment environment,
+    ClusterCatalogs catalogs,
+    JobQueue queue
+) : IClusterJob
 {
-    private readonly BandwidthLimiter? _limiter = BackupComposition.LimiterOf(configuration, environment);
-
     public JobKind Kind => JobKind.Backup;
 
-    public async Task<JobResult> DoAsync(
+    public Task<JobResult> DoAsync(
         ClusterOptions cluster,
         DateTimeOffset dueAt,
+        IProgress<RunEvent> progress,
+        CancellationToken cancellationToken
+    ) => RunAsync(cluster, dueAt, isFollowUp: false, progress, cancellationToken);
+
+    public Task<JobResult> DoPartAsync(
+        ClusterOptions cluster,
+        string part,
+        DateTimeOffset dueAt,
+        IProgress<RunEvent> progress,
+        CancellationToken cancellationToken
+    ) => RunAsync(cluster, dueAt, isFollowUp: true, progress, cancellationToken);
+
+    private async Task<JobResult> RunAsync(
+        ClusterOptions cluster,
+        DateTimeOffset dueAt,
+        bool isFollowUp,
         IProgress<RunEvent> progress,
         CancellationToken cancellationToken
     )
     {
         await AwaitAsync(dueAt, cancellationToken);
-        using var composition = new BackupComposition(configuration, cluster, environment, _limiter);
+        var since = JobCapabilities.HasVolumes(cluster)
+            ? await CapturesSinceAsync(cluster, dueAt, isFollowUp, cancellationToken)
+            : dueAt;
+        using var composition = new BackupComposition(configuration, cluster, environment)
+        {
+            Jobs = new CaptureJobs(since, space => queue.Add(new JobItem(cluster.Name, JobKind.Volumes, since, space))),
+        };
         var report = await composition.RunAsync(
             token => RefuseMadeAsync(cluster.Name, dueAt, token),
             progress,
@@ -58,6 +86,39 @@ internal sealed class BackupJob(DrConfiguration configuration, ProgramEnvironmen
         return result with { Point = report.Id, Findings = report.Findings };
     }
 
+    /// <inheritdoc cref="CaptureJobs.Since"/>
+    private async Task<DateTimeOffset> CapturesSinceAsync(
+        ClusterOptions cluster,
+        DateTimeOffset dueAt,
+        bool isFollowUp,
+        CancellationToken cancellationToken
+    )
+    {
+        var now = environment.Clock.GetUtcNow();
+        var last = (await ListAsync(cluster.Name, cancellationToken))?.Points.FirstOrDefault(entry =>
+            entry.Point.Sources.Contains(VolumesFacts.Source) && entry.Point.StartedAt <= now + ClockSkew.Tolerated
+        );
+        var ofLast = last is null ? null : VolumesFacts.Of(last.Point.Manifest).Captures?.Since;
+        // A follow-up also counts as the scheduled backup, if that is due. A backup that replaces a damaged point needs new snapshots.
+        DateTimeOffset?[] times = isFollowUp
+            ? [ofLast, ClusterTimes.Of(cluster).Backup?.Last(now)]
+            : [ofLast, dueAt, last?.State == PointState.Suspect ? last.Point.CompletedAt : null];
+        return times.Max() ?? dueAt;
+    }
+
+    // A failed listing must not prevent a backup.
+    private async Task<CatalogListing?> ListAsync(ClusterName cluster, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await catalogs.Of(cluster).ListAsync(cancellationToken);
+        }
+        catch (DrException)
+        {
+            return null;
+        }
+    }
+
     // An instance whose clock is ahead may have queued the job, and a point from before the due time would not count.
     private async Task AwaitAsync(DateTimeOffset dueAt, CancellationToken cancellationToken)
     {
@@ -75,14 +136,8 @@ internal sealed class BackupJob(DrConfiguration configuration, ProgramEnvironmen
         CancellationToken cancellationToken
     )
     {
-        CatalogListing listing;
-        try
+        if (await ListAsync(cluster, cancellationToken) is not { } listing)
         {
-            listing = await catalogs.Of(cluster).ListAsync(cancellationToken);
-        }
-        catch (DrException)
-        {
-            // A failed listing must not prevent a backup.
             return [];
         }
 

@@ -8,6 +8,7 @@ using Dr.Infrastructure.Wording;
 using Dr.Manifests;
 using Dr.Modules.Topology;
 using Dr.Service.Backups;
+using Dr.Service.Hosting;
 using Dr.Sources.Kubernetes.Selection;
 using Dr.Stores;
 using Spectre.Console;
@@ -25,6 +26,13 @@ internal sealed class BackupCommand : DrCommand
         HelpName = "SOURCE[:NAME]",
     };
 
+    private readonly Option<string[]> _namespace = new("--namespace", "-n")
+    {
+        Description =
+            "back up only the volumes of this namespace, without a new point, for example before a risky change; repeatable",
+        HelpName = "NAME",
+    };
+
     public BackupCommand(ProgramEnvironment environment)
         : base(
             environment,
@@ -34,12 +42,17 @@ internal sealed class BackupCommand : DrCommand
     {
         Arguments.Add(_cluster = ServiceArguments.Cluster(environment));
         Options.Add(_accept);
+        Options.Add(_namespace);
     }
 
     public override IReadOnlyList<Example> Examples =>
         [
             new("dr-service backup production", "back up the cluster named production in dr.yaml"),
             new("dr-service backup production --json | jq -r .id", "print the id of the new point"),
+            new(
+                "dr-service backup production --namespace shop",
+                "back up the volumes of shop, and print the time for --at"
+            ),
             new(
                 "dr-service backup production --accept volumes:shop/data",
                 "accept that this volume is now empty, has moved, or has no disk of its own"
@@ -48,18 +61,28 @@ internal sealed class BackupCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var configuration = invocation.ReadConfiguration();
+        var configuration = invocation.ReadConfiguration().WithLimits(invocation.Clock);
         var cluster = invocation.ClusterOf(configuration, _cluster);
         var accepted = (invocation.Value(_accept) ?? []).ToLookup(item => item.Split(':')[0] == KnownPoints.AcceptName);
         var stores = accepted[true]
             .Select(item => configuration.Using(item.Split(':', 2).ElementAtOrDefault(1)))
             .ToList();
 
-        var limiter = BackupComposition.LimiterOf(configuration, invocation.ProgramEnvironment);
-        using var composition = new BackupComposition(configuration, cluster, invocation.ProgramEnvironment, limiter)
+        using var composition = new BackupComposition(configuration, cluster, invocation.ProgramEnvironment)
         {
             Accepted = [.. accepted[false]],
         };
+        if (invocation.Value(_namespace) is [_, ..] spaces)
+        {
+            return await NamespaceReport.RunAsync(
+                invocation,
+                composition,
+                spaces,
+                invocation.Value(_accept) ?? [],
+                cancellationToken
+            );
+        }
+
         // A manual backup always creates a point, even if another run has just created one.
         var report = await invocation.WithProgressAsync(progress =>
             composition.RunAsync(inspection: null, progress, cancellationToken)

@@ -6,8 +6,8 @@ using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
 using Dr.Runs;
-using Dr.Service.Backups;
 using Dr.Service.Copying;
+using Dr.Service.Hosting;
 using Spectre.Console;
 
 namespace Dr.Service.Commands;
@@ -49,7 +49,7 @@ internal sealed class CopyCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var configuration = invocation.ReadConfiguration();
+        var configuration = invocation.ReadConfiguration().WithLimits(invocation.Clock);
         var cluster = invocation.ClusterOf(configuration, _cluster).Name;
         var from = configuration.Using(invocation.Value(_from));
         var targets = Targets(from, invocation.Value(_to));
@@ -108,8 +108,7 @@ internal sealed class CopyCommand : DrCommand
         CancellationToken cancellationToken
     )
     {
-        var limiter = BackupComposition.LimiterOf(to, environment);
-        using var composition = new CopyComposition(from, to, cluster, environment, progress, limiter);
+        using var composition = new CopyComposition(from, to, cluster, environment, progress);
         var report = new CopyReport();
         try
         {

@@ -43,7 +43,7 @@ internal sealed class ProveCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var configuration = invocation.ReadConfiguration().WithBoundedReading(invocation.ProgramEnvironment.Clock);
+        var configuration = invocation.ReadConfiguration().WithLimits(invocation.ProgramEnvironment.Clock);
         var (cluster, point) = invocation.ClusterAndPointOf(configuration, _cluster, _point, PointSelector.Latest);
         using var proof = new PointProof(configuration, cluster, ServiceIdentity.Name, invocation.ProgramEnvironment);
         var report = await invocation.WithProgressAsync(progress => proof.RunAsync(point, progress, cancellationToken));

@@ -3,6 +3,7 @@ using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Retention;
+using Dr.Service.Hosting;
 using Dr.Service.Pruning;
 using Spectre.Console;
 
@@ -38,7 +39,7 @@ internal sealed class PruneCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var configuration = invocation.ReadConfiguration();
+        var configuration = invocation.ReadConfiguration().WithLimits(invocation.Clock);
         var cluster = invocation.ClusterOf(configuration, _cluster);
         using var composition = new PruneComposition(configuration, cluster, invocation.ProgramEnvironment);
         return invocation.Value(_dryRun)

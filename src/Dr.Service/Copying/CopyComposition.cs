@@ -21,15 +21,13 @@ internal sealed class CopyComposition : IDisposable
 
     /// <param name="from">The configuration whose store is read.</param>
     /// <param name="to">The configuration whose store is written.</param>
-    /// <param name="limiter">Limits uploads; null for no limit.</param>
     /// <exception cref="Errors.KeyException">No trusted key is configured, or one cannot be read.</exception>
     public CopyComposition(
         DrConfiguration from,
         DrConfiguration to,
         ClusterName cluster,
         ProgramEnvironment environment,
-        IProgress<RunEvent> progress,
-        BandwidthLimiter? limiter
+        IProgress<RunEvent> progress
     )
     {
         _keys = new ConfiguredKeys(from, environment.Variable);
@@ -37,7 +35,7 @@ internal sealed class CopyComposition : IDisposable
         _source = ConfiguredStore.OpenReader(from.Store, environment);
         _target = ConfiguredStore.Open(to.Store, environment);
         var (read, written) = (new StoreLayout(from.Store.Prefix, cluster), new StoreLayout(to.Store.Prefix, cluster));
-        var objects = new ObjectCopier(_source, read, _target, written, _trusted, progress, limiter)
+        var objects = new ObjectCopier(_source, read, _target, written, _trusted, progress)
         {
             Clock = environment.Clock,
         };

@@ -8,7 +8,6 @@ using Dr.Runs;
 using Dr.Service.Logging;
 using Dr.Service.Pruning;
 using Dr.Service.Work;
-using Dr.Stores;
 using Microsoft.Extensions.Logging;
 
 namespace Dr.Service.Copying;
@@ -25,7 +24,6 @@ internal sealed class CopyLoops(
     ProgramEnvironment environment,
     CopyTracker tracker,
     SemaphoreSlim uploads,
-    BandwidthLimiter? limiter,
     ILogger logger
 )
 {
@@ -95,8 +93,7 @@ internal sealed class CopyLoops(
                     copy,
                     Cluster,
                     environment,
-                    new Progress<RunEvent>(),
-                    limiter
+                    new Progress<RunEvent>()
                 );
                 // On its own thread, because a directory store blocks.
                 await Task.Run(() => loop(composition, cancellationToken), cancellationToken);

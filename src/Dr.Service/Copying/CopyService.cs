@@ -1,7 +1,6 @@
 using Dr.Application.Configuration;
 using Dr.Infrastructure.CommandLine;
 using Dr.Service.Alerts;
-using Dr.Service.Backups;
 using Dr.Service.Work;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -26,9 +25,8 @@ internal sealed class CopyService(
         .. from name in configuration.Copies.Select(copy => copy.Name)
         let copy = configuration.Using(name)
         let uploads = new SemaphoreSlim(UploadsAtOnce)
-        let limiter = BackupComposition.LimiterOf(copy, environment)
         from cluster in copy.Clusters
-        select new CopyLoops(copy, cluster, environment, tracker, uploads, limiter, logger),
+        select new CopyLoops(copy, cluster, environment, tracker, uploads, logger),
     ];
 
     public void Ended(JobOutcome outcome) =>

@@ -15,7 +15,7 @@ internal sealed class JobConsumer(JobRun run, JobSlots places, Pauses pauses) : 
     /// <exception cref="DrException">Its cluster is paused (<see cref="ErrorCode.Cancelled"/>), or it failed.</exception>
     public async Task RunAsync(JobItem item, CancellationToken cancellationToken)
     {
-        var place = places.Of(item.Kind);
+        var place = places.Of(item);
         if (!await place.WaitAsync(s_timeout, cancellationToken))
         {
             throw new LeaseHeldException($"no job slot is free for the {item}", "wait for other jobs to finish");

@@ -32,7 +32,7 @@ internal sealed class JobRun(
 
     private readonly CancellationTokenSource _end = new();
     private readonly ConcurrentDictionary<JobItem, Task<JobResult>> _placeless = new();
-    private readonly ConcurrentDictionary<(ClusterName, JobKind), bool> _claimed = new();
+    private readonly ConcurrentDictionary<(ClusterName, JobKind, string?), bool> _claimed = new();
     private readonly Lock _leaving = new();
 
     /// <returns>Null if there was nothing to do.</returns>
@@ -41,7 +41,7 @@ internal sealed class JobRun(
     public async Task<JobResult?> RunAsync(JobItem item, CancellationToken cancellationToken)
     {
         // Claimed before the store is read. Otherwise a duplicate could read it before this job ends, and start afterwards.
-        var key = (item.Cluster, item.Kind);
+        var key = item.Key;
         if (!_claimed.TryAdd(key, true))
         {
             throw new LeaseHeldException($"the {item} is already running here", "wait for it to finish");
@@ -125,15 +125,28 @@ internal sealed class JobRun(
         CancellationToken cancellationToken
     )
     {
-        using var limit = new CancellationTokenSource(s_limit, clock);
+        // A copy may take days. It has its own limit, which counts the time without progress.
+        var isLimited = running.Item.Namespace is null;
+        using var limit = new CancellationTokenSource(isLimited ? s_limit : Timeout.InfiniteTimeSpan, clock);
         using var any = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token, _end.Token);
         var token = any.Token;
-        var (kind, dueAt) = (running.Item.Kind, running.Item.DueAt);
+        var (_, kind, dueAt, part) = running.Item;
+        var job = register.Of(kind);
         // A call to a lost file system can block without being cancellable. It may block a thread, but not the cluster.
-        var work = Task.Run(() => register.Of(kind).DoAsync(cluster, dueAt, running, token), cancellationToken);
+        var work = Task.Run(
+            () =>
+                part is null
+                    ? job.DoAsync(cluster, dueAt, running, token)
+                    : job.DoPartAsync(cluster, part, dueAt, running, token),
+            cancellationToken
+        );
         try
         {
-            return await work.WaitAsync(s_limit + s_ending, clock, CancellationToken.None);
+            return await work.WaitAsync(
+                isLimited ? s_limit + s_ending : Timeout.InfiniteTimeSpan,
+                clock,
+                CancellationToken.None
+            );
         }
         catch (Exception exception) when (limit.IsCancellationRequested)
         {

@@ -112,7 +112,12 @@ internal sealed class FollowService(
     {
         if (schedule.PauseOf(cluster) is null)
         {
-            queue.RunNow(cluster, JobKind.Backup);
+            // A gap in a log is no reason to copy the volumes again.
+            queue.RunNow(
+                cluster,
+                JobKind.Backup,
+                JobCapabilities.HasVolumes(configuration.Cluster($"{cluster}")) ? JobItem.FollowUp : null
+            );
         }
     }
 

@@ -42,7 +42,7 @@ internal static class ServiceHost
     {
         // A problem with the web interface must not prevent backups.
         (configuration, var unusable) = WebCredentialsCheck.Check(configuration, environment);
-        configuration = configuration.WithBoundedReading(environment.Clock);
+        configuration = configuration.WithLimits(environment.Clock);
         var builder = WebApplication.CreateSlimBuilder(s_ownFolderOnly);
         builder.WebHost.UseUrls(configuration.Service.Listen.ToString());
         builder.Services.AddSingleton(configuration).AddSingleton(environment.Clock);
@@ -59,7 +59,11 @@ internal static class ServiceHost
         var database = SharedDatabase.ReadConnection(configuration, environment);
         builder
             .Services.AddScheduling(configuration, database, away)
-            .AddQueues(configuration.Service, away is null ? database : null)
+            .AddQueues(
+                configuration.Service,
+                away is null ? database : null,
+                configuration.Clusters.Any(JobCapabilities.HasVolumes)
+            )
             .AddWork()
             .AddWatching()
             .AddPruning()

@@ -41,7 +41,7 @@ internal static class JobLines
 
     private static Html Running(RunningJob work, DateTimeOffset now) =>
         $"""
-            <li><b>{PageLabels.Of(work.Item.Kind)} of {work.Item.Cluster}</b> for {PageLabels.Rough(
+            <li><b>{PageLabels.Of(work.Item.Kind)} of {work.Item.Subject}</b> for {PageLabels.Rough(
                 now - work.StartedAt
             )}
             <ul>{work.Steps.Select(Step)}</ul></li>
@@ -52,7 +52,7 @@ internal static class JobLines
             ? (Html)
                 $"""
                     <li><label>{step.Step} <progress max="{total}" value="{Math.Min(done, total)}"></progress></label>
-                    {HumanText.Size(done)} of {HumanText.Size(total)}</li>
+                    {HumanText.Transfer(done, total, step.BytesPerSecond)}</li>
                     """
             : $"""<li>{step.Step}: {step.Text}{(step.Done is { } some ? $" {HumanText.Size(some)}" : "")}</li>""";
 
@@ -60,7 +60,7 @@ internal static class JobLines
         $"""
             <tr><th scope="row">{PageLabels.Of(
                 outcome.Item.Kind
-            )} of <a href="/clusters/{outcome.Item.Cluster}">{outcome.Item.Cluster}</a></th>
+            )} of <a href="/clusters/{outcome.Item.Cluster}">{outcome.Item.Subject}</a></th>
             <td>{PageLabels.When(outcome.EndedAt, now)}</td><td>{PageLabels.Rough(outcome.EndedAt - outcome.StartedAt)}</td>
             <td><b class="{Tone(outcome.Result.Code)}">{outcome.Result.Code?.Word() ?? "done"}</b> {outcome.Result.Text}
             {Hint(outcome.Result)}{FindingList.InBrief(outcome.Result.Findings)}</td></tr>

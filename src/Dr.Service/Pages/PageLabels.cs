@@ -37,6 +37,7 @@ internal static class PageLabels
             JobKind.Prove => "proof",
             JobKind.Prune => "pruning",
             JobKind.Check => "check",
+            JobKind.Volumes => "volume backup",
             _ => "drill",
         };
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Globalization;
+using System.Linq.Expressions;
 using System.Transactions;
 using Dr.Errors;
 using Dr.Service.Alerts;
@@ -13,7 +14,7 @@ using Hangfire.Storage;
 
 namespace Dr.Service.Queues;
 
-/// <summary>Distributes jobs to free instances. A cluster has at most one waiting or running job of each kind.</summary>
+/// <summary>Distributes jobs to free instances. A cluster has at most one waiting or running job of each kind and part.</summary>
 /// <param name="spare">The fallback while the storage is unavailable; null if the storage is itself in memory.</param>
 /// <param name="ledger">Uses the same database, and reports its problems.</param>
 internal sealed class JobQueue(
@@ -37,6 +38,9 @@ internal sealed class JobQueue(
     /// <remarks>The name sorts after that of the proof queue, because the PostgreSQL storage serves queues alphabetically.</remarks>
     public const string Rehearsals = "rehearsals";
 
+    /// <summary>For the captures of namespaces. Separate, because one may take days.</summary>
+    public const string Volumes = "volumes";
+
     private const string JobId = "job";
     private const string Due = "due";
 
@@ -44,7 +48,7 @@ internal sealed class JobQueue(
     // until that date, or until no newer job waits before it.
     private const string Astray = "Astray";
 
-    // Longer than any job runs: see JobRun.
+    // Longer than any job runs, apart from the capture of a namespace: see JobRun.
     private static readonly TimeSpan s_surelyDead = TimeSpan.FromHours(13);
 
     private readonly JobQueue? _spare = spare is null ? null : new(new BackgroundJobClient(spare), spare, clock);
@@ -53,17 +57,19 @@ internal sealed class JobQueue(
     // One lock per key, because a query to an unavailable database may take a minute.
     private readonly ConcurrentDictionary<string, Lock> _locks = new();
 
-    public static string QueueOf(JobKind kind) =>
-        kind switch
+    public static string QueueOf(JobItem item) =>
+        item.Kind switch
         {
-            JobKind.Backup or JobKind.Check => Captures,
+            JobKind.Volumes when item.Part is not null => Volumes,
+            JobKind.Backup or JobKind.Check or JobKind.Volumes => Captures,
             JobKind.Verify or JobKind.Prune => Points,
             JobKind.Drill => Rehearsals,
             _ => Proofs,
         };
 
     /// <summary>The key under which the queue records the cluster's last job of this kind.</summary>
-    public static string KeyOf(JobItem item) => $"dr:{item.Kind.StoredName()}:{item.Cluster}";
+    public static string KeyOf(JobItem item) =>
+        $"dr:{item.Kind.StoredName()}:{item.Cluster}{(item.Part is null ? "" : $":{item.Part}")}";
 
     /// <summary>Appends a job to the queue.</summary>
     /// <param name="wait">The delay before it may start.</param>
@@ -83,9 +89,9 @@ internal sealed class JobQueue(
     /// <summary>Queues a job on request, due or not. It replaces a job that is waiting for a retry.</summary>
     /// <returns>False if the job is already running.</returns>
     /// <exception cref="DrException">The queue's database does not answer.</exception>
-    public bool RunNow(ClusterName cluster, JobKind kind)
+    public bool RunNow(ClusterName cluster, JobKind kind, string? part = null)
     {
-        var item = new JobItem(cluster, kind, clock.GetUtcNow());
+        var item = new JobItem(cluster, kind, clock.GetUtcNow(), part);
         return Reach(
             item,
             connection =>
@@ -94,7 +100,7 @@ internal sealed class JobQueue(
                 || (job.State == ScheduledState.StateName && client.Delete(job.Id, job.State))
                     ? Put(connection, item, TimeSpan.Zero)
                     : job.State == EnqueuedState.StateName,
-            queue => queue.RunNow(cluster, kind)
+            queue => queue.RunNow(cluster, kind, part)
         );
     }
 
@@ -151,7 +157,7 @@ internal sealed class JobQueue(
 
     // The retry may wait for an hour, and then finds nothing to do if a point was made after its own due time.
     private bool WithdrawOlderRetry(IStorageConnection connection, JobItem item) =>
-        item.Kind == JobKind.Backup
+        item.Kind is JobKind.Backup or JobKind.Volumes
         && LastOf(connection, item) is { } last
         && last.State == ScheduledState.StateName
         && DateTimeOffset.TryParse(last.Due, CultureInfo.InvariantCulture, out var due)
@@ -161,11 +167,13 @@ internal sealed class JobQueue(
     private bool Put(IStorageConnection connection, JobItem item, TimeSpan wait)
     {
         var (kind, cluster, dueAt) = (item.Kind.StoredName(), item.Cluster.ToString(), item.DueAt);
-        var queue = QueueOf(item.Kind);
+        var queue = QueueOf(item);
         var last = LastOf(connection, item);
         var id = client.Create<WorkJob>(
             queue,
-            job => job.DoAsync(kind, cluster, dueAt, CancellationToken.None),
+            item.Part is { } part
+                ? job => job.DoPartAsync(kind, cluster, dueAt, part, CancellationToken.None)
+                : (Expression<Func<WorkJob, Task>>)(job => job.DoAsync(kind, cluster, dueAt, CancellationToken.None)),
             wait > TimeSpan.Zero ? new ScheduledState(wait) : new EnqueuedState(queue)
         );
         connection.SetRangeInHash(
@@ -184,7 +192,8 @@ internal sealed class JobQueue(
     // The store has no record of a job that cannot succeed, or of a proof that was inconclusive because a program was missing.
     // Without this check they would be repeated all day.
     private bool IsSettled(IStorageConnection connection, JobItem item) =>
-        LastOf(connection, item) is { } last
+        item.Part is null
+        && LastOf(connection, item) is { } last
         && last.Due == Text(item.DueAt)
         && (
             last.State == DeletedState.StateName
@@ -207,16 +216,21 @@ internal sealed class JobQueue(
     // The state is null once the job has expired: minutes or a day after it ended.
     private (string Id, string Due, string? State)? LastOf(IStorageConnection connection, JobItem item) =>
         connection.GetAllEntriesFromHash(KeyOf(item)) is { } last
-            ? (last[JobId], last.GetValueOrDefault(Due, ""), StateOf(connection.GetStateData(last[JobId])))
+            ? (last[JobId], last.GetValueOrDefault(Due, ""), StateOf(connection.GetStateData(last[JobId]), item))
             : null;
 
-    private string? StateOf(StateData? state) => state is not null && IsAstray(state) ? Astray : state?.Name;
+    private string? StateOf(StateData? state, JobItem item) =>
+        state is not null && IsAstray(state, item) ? Astray : state?.Name;
 
-    private bool IsAstray(StateData state)
+    private bool IsAstray(StateData state, JobItem item)
     {
         var now = clock.GetUtcNow().UtcDateTime;
         return (state.Name == ScheduledState.StateName && TimeOf("ScheduledAt") > now + ClockSkew.Tolerated)
-            || (state.Name == ProcessingState.StateName && TimeOf("StartedAt") < now - s_surelyDead);
+            || (
+                state.Name == ProcessingState.StateName
+                && item.Namespace is null
+                && TimeOf("StartedAt") < now - s_surelyDead
+            );
 
         DateTime TimeOf(string name) => JobHelper.DeserializeDateTime(state.Data[name]);
     }

@@ -27,7 +27,8 @@ internal static class QueueServices
     public static IServiceCollection AddQueues(
         this IServiceCollection services,
         ServiceOptions options,
-        string? database
+        string? database,
+        bool hasVolumes = false
     )
     {
         services
@@ -39,12 +40,12 @@ internal static class QueueServices
             .AddHangfire(Configure)
             .AddSingleton<JobSlots>()
             .AddSingleton<JobQueue>();
-        foreach (var (queues, atOnce) in JobSlots.ByQueues(options))
+        foreach (var (queues, atOnce) in JobSlots.ByQueues(options, hasVolumes))
         {
             services.AddHangfireServer(server => Serve(server, queues, atOnce));
         }
 
-        return database is null ? services : services.AddSpare(options);
+        return database is null ? services : services.AddSpare(options, hasVolumes);
     }
 
     /// <summary>Hangfire's dashboard, read-only and with the same authorization as the other pages.</summary>
@@ -60,10 +61,14 @@ internal static class QueueServices
     public static void MakeTables(string database, TimeSpan takeOver) => Shared(database, takeOver);
 
     /// <summary>A fallback queue. While the shared database is unavailable, this instance runs due jobs itself.</summary>
-    private static IServiceCollection AddSpare(this IServiceCollection services, ServiceOptions options)
+    private static IServiceCollection AddSpare(
+        this IServiceCollection services,
+        ServiceOptions options,
+        bool hasVolumes
+    )
     {
         var spare = InMemory();
-        foreach (var (queues, atOnce) in JobSlots.ByQueues(options))
+        foreach (var (queues, atOnce) in JobSlots.ByQueues(options, hasVolumes))
         {
             services.AddHangfireServer((_, server) => Serve(server, queues, atOnce), spare);
         }

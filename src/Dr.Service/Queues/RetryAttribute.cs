@@ -62,7 +62,8 @@ internal sealed class RetryAttribute : JobFilterAttribute, IElectStateFilter, IA
         var item = new JobItem(
             ClusterName.Parse((string)reported[1]),
             JobKindNames.Parse((string)reported[0]),
-            default
+            default,
+            reported.ElementAtOrDefault(3) as string
         );
         var waits = item.Kind is JobKind.Prove or JobKind.Drill ? s_rarely : s_soon;
         var failures = Count(context, "failures");

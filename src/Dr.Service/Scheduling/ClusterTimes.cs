@@ -10,7 +10,8 @@ internal sealed record ClusterTimes(
     CronTimes? Proof,
     CronTimes? Prune,
     CronTimes? Check,
-    CronTimes? Drill
+    CronTimes? Drill,
+    CronTimes? Volumes
 )
 {
     public static ClusterTimes Of(ClusterOptions cluster)
@@ -21,7 +22,8 @@ internal sealed record ClusterTimes(
             CronTimes.Of(policy.Proof, policy, cluster.Name),
             CronTimes.Of(policy.Prune, policy, cluster.Name),
             CronTimes.Of(policy.Check, policy, cluster.Name),
-            CronTimes.Of(policy.Drill, policy, cluster.Name)
+            CronTimes.Of(policy.Drill, policy, cluster.Name),
+            CronTimes.Of(policy.Volumes, policy, cluster.Name)
         );
     }
 
@@ -34,6 +36,7 @@ internal sealed record ClusterTimes(
             Timed(JobKind.Prune, Prune),
             Timed(JobKind.Check, Check),
             Timed(JobKind.Drill, Drill),
+            Timed(JobKind.Volumes, Volumes),
         }.OfType<(JobKind, CronTimes)>();
 
     /// <summary>The job for a fired trigger. The trigger's group is the cluster, and its name is the kind.</summary>

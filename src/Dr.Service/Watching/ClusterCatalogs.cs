@@ -8,6 +8,7 @@ using Dr.Infrastructure.CommandLine;
 using Dr.Protection;
 using Dr.Segments;
 using Dr.Signing;
+using Dr.Sources.Volumes.Format;
 using Dr.Stores;
 
 namespace Dr.Service.Watching;
@@ -79,6 +80,10 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, ProgramEnvi
 
         return reach.AddTo(seen, listed.Runs);
     }
+
+    /// <summary>It can only list them, because it trusts no key.</summary>
+    public CaptureLog CapturesOf(ClusterName cluster) =>
+        new(_reader, new StoreLayout(configuration.Store.Prefix, cluster), []);
 
     public KnownPoints KnownOf(ClusterName cluster) =>
         _known.GetOrAdd(

@@ -17,7 +17,14 @@ internal sealed class ProtectionWatch(
     private static readonly TimeSpan s_every = TimeSpan.FromMinutes(5);
     private readonly Channel<ClusterName> _ended = Channel.CreateUnbounded<ClusterName>();
 
-    public void Ended(JobOutcome outcome) => _ended.Writer.TryWrite(outcome.Item.Cluster);
+    public void Ended(JobOutcome outcome)
+    {
+        // A capture changes no point, and a cluster has many.
+        if (outcome.Item.Kind != JobKind.Volumes)
+        {
+            _ended.Writer.TryWrite(outcome.Item.Cluster);
+        }
+    }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         Task.WhenAll(RefreshAllAsync(stoppingToken), RefreshEndedAsync(stoppingToken));

@@ -18,4 +18,13 @@ internal interface IClusterJob
         IProgress<RunEvent> progress,
         CancellationToken cancellationToken
     );
+
+    /// <summary>Runs one <see cref="JobItem.Part"/> of the job.</summary>
+    Task<JobResult> DoPartAsync(
+        ClusterOptions cluster,
+        string part,
+        DateTimeOffset dueAt,
+        IProgress<RunEvent> progress,
+        CancellationToken cancellationToken
+    ) => DoAsync(cluster, dueAt, progress, cancellationToken);
 }

@@ -28,6 +28,10 @@ internal enum JobKind
     /// <summary>The quarterly rehearsal, with its evidence.</summary>
     [JsonStringEnumMemberName("drill")]
     Drill,
+
+    /// <summary>Capture the volumes of one namespace, or queue such a job for each.</summary>
+    [JsonStringEnumMemberName("volumes")]
+    Volumes,
 }
 
 /// <summary>The names of the kinds outside this process. They must not change.</summary>
@@ -43,6 +47,7 @@ internal static class JobKindNames
             JobKind.Prune => "Prune",
             JobKind.Check => "Check",
             JobKind.Drill => "Drill",
+            JobKind.Volumes => "Volumes",
             _ => throw new ArgumentOutOfRangeException(nameof(kind)),
         };
 

@@ -16,7 +16,9 @@ internal sealed class VolumeBrowser(VolumeTools tools, RestoreSource.FromPoint s
     public IReadOnlyList<string> Gaps =>
         [
             .. source
-                .Findings.Where(finding => PointGaps.IncompleteSource(finding) == VolumesFacts.Source)
+                .Findings.Where(finding =>
+                    (PointGaps.IncompleteSource(finding) ?? PointGaps.PendingSource(finding)) == VolumesFacts.Source
+                )
                 .Select(finding => finding.Subject),
         ];
 
@@ -35,8 +37,10 @@ internal sealed class VolumeBrowser(VolumeTools tools, RestoreSource.FromPoint s
             ];
         }
 
-        var restic = await LocalRestic.OpenAsync(tools, source, cancellationToken);
-        var files = await SnapshotListing.ReadAsync(restic, snapshot, [path], scratch, cancellationToken);
+        var restic = await new PointRepositories(tools, source, null, cancellationToken).OpenAsync(snapshot);
+        var files = await SnapshotListing
+            .ReadAsync(restic, snapshot, [path], scratch, cancellationToken)
+            .ToListAsync(cancellationToken);
         return
         [
             .. files.Select(file => Item($"{snapshot.Name}/{file.Path}", file.Size, $"{file.Size} {file.Metadata}")),
@@ -51,11 +55,13 @@ internal sealed class VolumeBrowser(VolumeTools tools, RestoreSource.FromPoint s
         }
 
         // restic would write a directory as a tar archive.
-        var restic = await LocalRestic.OpenAsync(tools, source, cancellationToken);
+        var restic = await new PointRepositories(tools, source, null, cancellationToken).OpenAsync(snapshot);
         if (
-            !(await SnapshotListing.ReadAsync(restic, snapshot, [path], scratch, cancellationToken)).Exists(file =>
-                file.Path == path
-            )
+            !(
+                await SnapshotListing
+                    .ReadAsync(restic, snapshot, [path], scratch, cancellationToken)
+                    .ToListAsync(cancellationToken)
+            ).Exists(file => file.Path == path)
         )
         {
             return null;
@@ -69,7 +75,7 @@ internal sealed class VolumeBrowser(VolumeTools tools, RestoreSource.FromPoint s
         return result.Succeeded
             ? new WrittenItem(
                 IsSecret: false,
-                snapshot.IsStale
+                snapshot.IsStale || snapshot.IsPending
                     ? $"{snapshot.Name} was not copied for this point; the file is from {HumanText.Time(snapshot.CapturedAt)}"
                     : null
             )

@@ -82,7 +82,23 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
         && Wanted.CopiesDatabases
         && Scan.HasChanged(found.Engine, found.Path);
 
-    public IEnumerable<Finding> Findings(ClusterName cluster)
+    public CapturedVolume ToCaptured(ClusterName cluster) =>
+        new(Name, Wanted.Volume.Uid, Snapshot, [.. Findings(cluster)])
+        {
+            Unaccepted = Unaccepted,
+            LeftOut = WhyLeftOut(),
+        };
+
+    private string? WhyLeftOut() =>
+        this switch
+        {
+            { IsUnused: true } => "no claim has used it yet",
+            { IsRemoved: false } => null,
+            { Wanted.Volume.MountedType: not null } => "it is released, so no pod can mount it",
+            _ => "it is released, and its directory or node is gone",
+        };
+
+    private IEnumerable<Finding> Findings(ClusterName cluster)
     {
         var name = Name;
         if (Anomaly is { } anomaly)

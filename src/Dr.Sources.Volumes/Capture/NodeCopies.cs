@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using Dr.Errors;
+using Dr.Infrastructure.Wording;
 using Dr.Modules.Sources;
+using Dr.Runs;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Editing;
@@ -17,9 +19,12 @@ internal sealed class NodeCopies(
     VolumeSurvey survey,
     LocalRestic restic,
     ResticWriter writer,
+    string step,
     CancellationToken cancellationToken
 )
 {
+    private const int NodesAtOnce = 4;
+
     private readonly ConcurrentDictionary<string, Lazy<Task<VolumeCopy>>> _nodes = new();
 
     /// <exception cref="DrException">The node is unknown, cannot be reached, or cannot run restic.</exception>
@@ -68,10 +73,58 @@ internal sealed class NodeCopies(
             restic,
             context.Random
         );
-        await node.InstallAsync(cancellationToken);
-        return new VolumeCopy(
-            new SessionHost(node, GatewayRights.Append(writer), options.CopyTimeout, context.Clock),
-            survey.Cluster
+        await survey.Site.InstallAsync(node.Host, cancellationToken);
+        var backup = new NodeBackup(node, writer, options.Tools, options.CopyTimeout, context.Progress);
+        return new VolumeCopy(new SessionHost(backup, step, context.Clock), survey.Cluster);
+    }
+
+    /// <summary>Copies the volumes of several nodes side by side. A volume that fails never costs another.</summary>
+    public async Task<List<CopyResult>> CopyAllAsync(IReadOnlyList<WantedVolume> volumes)
+    {
+        var finder = new ServerFinder(options, survey);
+        var servers = await finder.FindAsync(volumes, cancellationToken);
+        var served = servers.Select(server => server.Data.Volume.Name).ToHashSet();
+        var results = new ConcurrentBag<CopyResult>();
+        await Parallel.ForEachAsync(
+            finder.Group(volumes, servers).GroupBy(group => group[0].Node),
+            new ParallelOptions { MaxDegreeOfParallelism = NodesAtOnce, CancellationToken = cancellationToken },
+            async (groups, stop) =>
+            {
+                foreach (var group in groups)
+                {
+                    group.ForEach(wanted => context.Progress.Report(Started(wanted)));
+                    var hasServers = group.Exists(wanted => served.Contains(wanted.Volume.Name));
+                    foreach (var result in await new GroupCopy(this, finder, group).RunAsync(hasServers, stop))
+                    {
+                        results.Add(result);
+                        context.Progress.Report(Ended(result));
+                    }
+                }
+            }
         );
+        return [.. results];
+    }
+
+    private static RunEvent Started(WantedVolume wanted) =>
+        new(
+            $"volumes/{wanted.Volume.Name}",
+            RunEventKind.Started,
+            $"copy {wanted.Volume.Name} from {wanted.Node ?? "its node"}"
+        );
+
+    private static RunEvent Ended(CopyResult result)
+    {
+        var (kind, text) = result switch
+        {
+            { IsUnused: true } => (RunEventKind.Ended, "not used yet"),
+            { IsCurrent: true } => (RunEventKind.Ended, "not used since its last snapshot"),
+            { IsRemoved: true } => (RunEventKind.Ended, "released"),
+            { Problem: null, Fresh: { } fresh } => (
+                RunEventKind.Ended,
+                $"{HumanText.Count(fresh.Files, "file")}, {HumanText.Size(fresh.Bytes)}, {HumanText.Size(fresh.AddedBytes)} added; {fresh.DescribeConsistency()}"
+            ),
+            _ => (RunEventKind.Failed, result.Problem!.Message.Replace("\n", ": ", StringComparison.Ordinal)),
+        };
+        return new RunEvent($"volumes/{result.Name}", kind, text);
     }
 }

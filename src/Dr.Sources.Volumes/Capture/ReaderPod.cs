@@ -3,6 +3,7 @@ using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.LiveCluster.Workloads;
 using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Databases;
 
 namespace Dr.Sources.Volumes.Capture;
 
@@ -54,7 +55,7 @@ internal sealed class ReaderPod : IAsyncDisposable
         var description = pod.Describe(name.Name, image, node) with
         {
             IsReadOnly = true,
-            Deadline = s_start + options.CopyTimeout,
+            Deadline = s_start + (options.CopyTimeout ?? SessionHost.DefaultTimeout),
             // A pod with a controller is not exported, so no restore creates it.
             Owner = new
             {

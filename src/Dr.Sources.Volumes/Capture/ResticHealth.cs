@@ -16,18 +16,16 @@ internal sealed class ResticHealth(LocalRestic restic, SourceStorage storage)
     /// <param name="isAccepted">The user wants a new repository.</param>
     /// <returns>Null if all snapshots of the last backup exist.</returns>
     /// <exception cref="IntegrityException">The repository is gone, and a copy may have it.</exception>
-    public Finding? FindLostSnapshots(Dictionary<ResticFile, long> stored, VolumesFacts earlier, bool isAccepted)
+    public Finding? FindLostSnapshots(
+        Dictionary<ResticFile, long> stored,
+        bool exists,
+        IEnumerable<VolumeSnapshot> earlier,
+        bool isAccepted
+    )
     {
-        var lost = earlier.Snapshots.Count(snapshot =>
-            !stored.ContainsKey(new(ResticFile.Snapshots, snapshot.Snapshot))
-        );
-        // A new repository has a new master key, so the files of the copy could not be put back into it.
-        if (
-            lost > 0
-            && !stored.ContainsKey(ResticFile.Configuration)
-            && !isAccepted
-            && storage.Copies is [var copy, ..]
-        )
+        var lost = earlier.Count(snapshot => IsLost(snapshot, stored));
+        // A new repository would upload everything again, and leave the earlier points without their data.
+        if (lost > 0 && !exists && !isAccepted && storage.Copies is [var copy, ..])
         {
             throw new IntegrityException(
                 $"{restic.Files.Description} is gone, with the volume data of all earlier points",
@@ -52,58 +50,83 @@ internal sealed class ResticHealth(LocalRestic restic, SourceStorage storage)
         CancellationToken cancellationToken
     )
     {
-        bool IsLost(VolumeSnapshot? snapshot) =>
-            snapshot is not null && !stored.ContainsKey(new(ResticFile.Snapshots, snapshot.Snapshot));
-
-        var points = volumes.Exists(volume => IsLost(volume.Earlier))
+        var points = volumes.Exists(volume => IsLost(volume.Earlier, stored))
             ? await storage.Catalog().ReadRecentAsync(DateTimeOffset.MinValue, cancellationToken)
             : [];
         var left = (
             from point in points
             from snapshot in VolumesFacts.Of(point.Manifest).Snapshots
-            where !IsLost(snapshot)
+            where snapshot.Repository == restic.Files.Repository && !IsLost(snapshot, stored)
             select (Point: point.Id, Snapshot: snapshot)
         ).ToLookup(pair => pair.Snapshot.Uid);
         return from volume in volumes
             let newest = left[volume.Volume.Uid].FirstOrDefault()
-            select IsLost(volume.Earlier)
+            select IsLost(volume.Earlier, stored)
                 ? volume with
                 {
                     Earlier = newest.Snapshot,
-                    EarlierPoint = newest.Point,
+                    LastConsistentPoint = WantedVolume.ConsistentPointOf(newest.Snapshot, newest.Point),
                 }
                 : volume;
     }
 
-    /// <summary>Records the packs of the new indexes. New snapshots may share any older pack, so all must exist.</summary>
-    /// <returns>Null if they do.</returns>
-    public async Task<Finding?> CheckAsync(CancellationToken cancellationToken)
+    /// <summary>Checks that nothing was removed during the backup, and records the packs of the new indexes.</summary>
+    /// <param name="expected">Indexes and snapshots. A prune that ran after this backup lost its lease may have removed them.</param>
+    public async Task FinishAsync(IEnumerable<ResticFile> expected, CancellationToken cancellationToken)
     {
-        var lists = new PackListing(restic, storage.Store);
-        await lists.AddMissingAsync(cancellationToken);
-        if (await FindLossAsync(cancellationToken) is null)
+        var indexes = await restic.Files.ListFolderAsync(ResticFile.Index, cancellationToken);
+        var snapshots = await restic.Files.ListAsync(ResticFile.Snapshots, cancellationToken);
+        if (expected.Except(indexes.InUse).Except(snapshots.Keys).ToList() is [var lost, ..])
+        {
+            throw new SourceUnavailableException(
+                $"{lost} disappeared from {restic.Files.Description} during the backup",
+                "find out what deletes objects there: a prune, a bucket lifecycle rule or a user; then run the backup again"
+            );
+        }
+
+        await new PackListing(restic, storage.Store).AddMissingAsync(indexes, cancellationToken);
+    }
+
+    /// <summary>New snapshots may share any older pack, so all must exist.</summary>
+    /// <param name="listing">Of the whole repository.</param>
+    /// <returns>Null if they do.</returns>
+    public async Task<Finding?> CheckAsync(ResticListing listing, CancellationToken cancellationToken)
+    {
+        if (await FindLossAsync(listing, cancellationToken) is not { } loss)
         {
             return null;
         }
-        if (await ResticCheck.RunAsync(restic, null, cancellationToken) is null)
+
+        if (!listing.ListsWithoutIndex.Any() || await ResticCheck.RunAsync(restic, null, cancellationToken) is not null)
         {
-            try
-            {
-                await lists.RemoveObsoleteAsync(cancellationToken);
-            }
-            catch (StoreException exception) when (exception.Kind == StoreErrorKind.Denied)
-            {
-                // The repository was repaired, and the next prune removes the lists.
-                return null;
-            }
+            return ResticCheck.Damaged(restic.Files, loss);
         }
-        return await FindLossAsync(cancellationToken) is { } loss ? ResticCheck.Damaged(restic.Files, loss) : null;
+
+        try
+        {
+            await new PackListing(restic, storage.Store).RemoveObsoleteAsync(listing, cancellationToken);
+        }
+        catch (StoreException exception) when (exception.Kind == StoreErrorKind.Denied)
+        {
+            // The repository was repaired, and the next prune removes the lists.
+            return null;
+        }
+
+        return
+            await FindLossAsync(await restic.Files.ListFolderAsync(null, cancellationToken), cancellationToken)
+                is { } left
+            ? ResticCheck.Damaged(restic.Files, left)
+            : null;
     }
 
-    private async Task<string?> FindLossAsync(CancellationToken cancellationToken) =>
-        await MissingFiles.FindAsync(
+    private Task<string?> FindLossAsync(ResticListing listing, CancellationToken cancellationToken) =>
+        MissingFiles.FindAsync(
             restic.Files,
-            await restic.Files.ListAsync(null, cancellationToken),
+            listing.InUse.ToDictionary(file => file, file => listing.Sizes[file]),
             cancellationToken
         );
+
+    private bool IsLost(VolumeSnapshot? snapshot, Dictionary<ResticFile, long> stored) =>
+        snapshot?.Repository == restic.Files.Repository
+        && !stored.ContainsKey(new(ResticFile.Snapshots, snapshot.Snapshot));
 }

@@ -7,42 +7,25 @@ using Dr.Stores;
 
 namespace Dr.Sources.Volumes.Capture;
 
-/// <summary>Makes sure that the cluster's repository exists, and that the password of this machine opens it.</summary>
+/// <summary>Makes sure that a repository exists, and that the password of this machine opens it.</summary>
 internal sealed class ResticSetup(VolumeTools tools, SourceStorage storage, LocalRestic restic)
 {
-    private readonly GatewayRights _rights = GatewayRights.Initialize(
-        new ResticWriter(storage.Store, restic.Files, null)
-    );
+    private readonly ResticWriter _writer = new(storage.Store, restic.Files);
+    private readonly ResticKeys _keys = new(tools.Random, tools.Clock);
 
-    /// <param name="stored">The files of the repository.</param>
-    /// <param name="earlier">Of the last backup.</param>
-    /// <exception cref="DrException">The repository cannot be created or opened.</exception>
-    public async Task RunAsync(
-        IReadOnlyCollection<ResticFile> stored,
-        VolumesFacts earlier,
-        CancellationToken cancellationToken
-    )
+    /// <summary>Adds the password of a new signing key to a repository that exists.</summary>
+    /// <exception cref="DrException">This machine cannot open the repository.</exception>
+    public async Task AddPasswordAsync(CancellationToken cancellationToken)
     {
-        if (!stored.Contains(ResticFile.Configuration))
+        await _writer.RequireSameRepositoryAsync(cancellationToken);
+        if (await FindOldPasswordAsync(cancellationToken) is { } old)
         {
-            await CreateAsync(stored, cancellationToken);
-        }
-        // Opening the repository takes half a second, which is saved if the last backup used this password.
-        else if (
-            earlier.PasswordId != ResticPassword.IdOf(restic.Password)
-            && await FindOldPasswordAsync(cancellationToken) is { } old
-        )
-        {
-            var result = await new LocalRestic(tools, restic.Program, restic.Files, old).WriteAsync(
-                _rights,
-                ["key", "add", "--new-password-file", "/dev/stdin"],
-                restic.Password,
+            var reader = await new LocalRestic(tools, restic.Program, restic.Files, old).ReaderAsync(cancellationToken);
+            await _writer.PutAsync(
+                ResticFile.Keys,
+                _keys.NewKeyFile(reader.Cipher, restic.Password),
                 cancellationToken
             );
-            if (!result.Succeeded)
-            {
-                throw restic.Failure("add the password of the new signing key", result);
-            }
         }
     }
 
@@ -56,7 +39,13 @@ internal sealed class ResticSetup(VolumeTools tools, SourceStorage storage, Loca
             return result.Succeeded ? null : throw restic.Failure("read the configuration", result);
         }
 
-        var points = (await storage.Catalog().ListAsync(cancellationToken)).Points.Select(entry => entry.Point);
+        var points = (await storage.Catalog().ListAsync(cancellationToken))
+            .Points.Select(entry => entry.Point)
+            .Where(point =>
+                VolumesFacts
+                    .Of(point.Manifest)
+                    .Snapshots.Any(snapshot => snapshot.Repository == restic.Files.Repository)
+            );
         return await ResticPassword.FindAsync(storage, points, cancellationToken)
             ?? throw new KeyException(
                 $"cannot open {restic.Files.Description}: its password belongs to another signing key, and no identity here opens a point that holds it",
@@ -64,8 +53,12 @@ internal sealed class ResticSetup(VolumeTools tools, SourceStorage storage, Loca
             );
     }
 
-    private async Task CreateAsync(IReadOnlyCollection<ResticFile> stored, CancellationToken cancellationToken)
+    /// <summary>Call it if the repository has no configuration.</summary>
+    /// <returns>Its key files.</returns>
+    /// <exception cref="IntegrityException">It has other files.</exception>
+    public async Task<IEnumerable<ResticFile>> RequireEmptyAsync(CancellationToken cancellationToken)
     {
+        var stored = (await restic.Files.ListAsync(null, cancellationToken)).Keys;
         if (stored.Any(file => file.Type != ResticFile.Keys))
         {
             throw new IntegrityException(
@@ -74,16 +67,22 @@ internal sealed class ResticSetup(VolumeTools tools, SourceStorage storage, Loca
             );
         }
 
-        // restic writes its key before the configuration, and refuses to start again if it was killed between the two.
-        foreach (var key in stored)
+        return stored;
+    }
+
+    /// <exception cref="DrException">The repository cannot be created.</exception>
+    public async Task CreateAsync(CancellationToken cancellationToken)
+    {
+        await _writer.RequireSameRepositoryAsync(cancellationToken);
+        // The key of an attempt that was killed before the configuration has another master key, and restic might choose it.
+        foreach (var key in await RequireEmptyAsync(cancellationToken))
         {
             await RemoveAsync(key, cancellationToken);
         }
 
-        if (await restic.WriteAsync(_rights, ["init"], "", cancellationToken) is { Succeeded: false } result)
-        {
-            throw restic.Failure("create the configuration", result);
-        }
+        var master = _keys.NewMasterKey();
+        await _writer.PutAsync(ResticFile.Keys, _keys.NewKeyFile(master, restic.Password), cancellationToken);
+        await _writer.PutAsync(ResticFile.Config, _keys.NewConfiguration(master), cancellationToken);
     }
 
     private async Task RemoveAsync(ResticFile key, CancellationToken cancellationToken)

@@ -5,6 +5,7 @@ using Dr.Infrastructure.Wording;
 using Dr.Modules.Checks;
 using Dr.Modules.Sources;
 using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;
 using Dr.Sources.Volumes.Restic;
 
@@ -57,12 +58,12 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
 
         async Task<string> OpenAsync()
         {
-            var storage = context.Storage ?? throw new InvalidOperationException("a check needs the store");
+            var storage = context.RequiredStorage;
             var (program, version) = await options.Tools.RequireAsync(cancellationToken);
             restic = new LocalRestic(
                 options.Tools,
                 program,
-                new ResticFiles(storage.Store, storage.Layout),
+                new ResticFiles(storage.Store, storage.Layout, RepositoryOf(survey)),
                 ResticPassword.Derive(storage)
             );
             var state =
@@ -74,6 +75,10 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
             return $"{program} is version {version}; {state}";
         }
     }
+
+    // All repositories have the same passwords, so one is tried.
+    private static string RepositoryOf(VolumeSurvey survey) =>
+        survey.Earlier is [var first, ..] ? first.Repository : RepositoryPath.Of(survey.Namespaces[0]);
 
     private async Task CheckUnmountedAsync(VolumeSurvey survey, CancellationToken cancellationToken)
     {
@@ -143,7 +148,7 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
             restic,
             context.Random
         );
-        await node.InstallAsync(cancellationToken);
+        await survey.Site.InstallAsync(node.Host, cancellationToken);
         foreach (var wanted in volumes)
         {
             wanted.Hook?.ContainerIn([.. survey.Cluster.PodsOf(wanted.Volume).Where(pod => pod.Node == wanted.Node)]);

@@ -1,4 +1,5 @@
 using Dr.Capture;
+using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Yaml;
 using Dr.Modules.Checks;
@@ -25,8 +26,8 @@ internal sealed record VolumeOptions(VolumeTools Tools) : IConfiguredSource
     /// <summary>Where restic is kept on the nodes.</summary>
     public string Directory { get; init; } = "/var/lib/dr";
 
-    /// <summary>For the copy of one volume. The point is committed only after the last copy has ended.</summary>
-    public TimeSpan CopyTimeout { get; init; } = TimeSpan.FromHours(6);
+    /// <summary>For the copy of one volume; null to let it run while it makes progress.</summary>
+    public TimeSpan? CopyTimeout { get; init; }
 
     /// <summary>Whether volumes are also copied where a kubelet has mounted them, such as CSI and NFS volumes.</summary>
     public bool CopiesAllTypes { get; init; }
@@ -84,7 +85,31 @@ internal sealed record VolumeOptions(VolumeTools Tools) : IConfiguredSource
             cancellationToken
         );
 
-    public ISource CreateSource(SourceContext context) => new VolumeSource(this, context);
+    public ISource CreateSource(SourceContext context) =>
+        new VolumeSource(this, context, context.Jobs?.Since ?? context.Clock.GetUtcNow(), []);
+
+    public async Task<Func<SourceContext, ISource>?> PrepareAsync(
+        SourceContext context,
+        CancellationToken cancellationToken
+    )
+    {
+        if (context.Jobs is not null)
+        {
+            return null;
+        }
+
+        var since = context.Clock.GetUtcNow();
+        try
+        {
+            var captures = await new ManualCaptures(context).ForPointAsync(cancellationToken);
+            return later => new VolumeSource(this, later, since, captures);
+        }
+        catch (DrException exception) when (exception is not LeaseHeldException)
+        {
+            // The other sources still get their point.
+            return _ => new UnavailableSource(Name, exception);
+        }
+    }
 
     public async Task<IReadOnlyList<string>> ListAcceptableAsync(
         SourceContext context,
@@ -97,7 +122,7 @@ internal sealed record VolumeOptions(VolumeTools Tools) : IConfiguredSource
         [
             .. survey
                 .Wanted.Select(wanted => wanted.Volume.Name)
-                .Union(survey.Earlier.Snapshots.Select(snapshot => snapshot.Name)),
+                .Union(survey.Earlier.Select(snapshot => snapshot.Name)),
         ];
     }
 
@@ -135,7 +160,7 @@ internal sealed record VolumeOptions(VolumeTools Tools) : IConfiguredSource
             Ssh = ssh,
             Addresses = addresses.Keys.ToDictionary(node => node, addresses.RequiredText),
             Directory = section.Optional("directory", YamlValues.AbsolutePath, standard.Directory),
-            CopyTimeout = section.Optional("timeout", Timeout, standard.CopyTimeout),
+            CopyTimeout = section.Optional<TimeSpan?>("timeout", text => Timeout(text), null),
             CopiesAllTypes = section.Optional("types", YamlValues.OneOf("local", "all"), "local") == "all",
             KubeletDirectory = section.Optional<string?>("kubeletDirectory", YamlValues.AbsolutePath, null),
             Reader = section.OptionalPath("readerKubeconfig") is { } reader ? new() { Kubeconfig = reader } : null,

@@ -1,8 +1,8 @@
-using System.Collections.Concurrent;
+using System.Runtime.ExceptionServices;
 using Dr.Capture;
-using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Wording;
+using Dr.Manifests;
 using Dr.Modules.Sources;
 using Dr.Runs;
 using Dr.Sources.Volumes.Format;
@@ -11,157 +11,150 @@ using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Capture;
 
-/// <summary>Copies a cluster's volumes into its restic repository. A volume that fails never costs another.</summary>
-internal sealed class VolumeSource(VolumeOptions options, SourceContext context) : ISource
+/// <summary>Gives a point the snapshots of the newest capture of each namespace. It copies nothing itself.</summary>
+/// <param name="since">A capture that began earlier belongs to an earlier backup.</param>
+/// <param name="made">The captures of this process, whose findings have their details.</param>
+internal sealed class VolumeSource(
+    VolumeOptions options,
+    SourceContext context,
+    DateTimeOffset since,
+    IReadOnlyList<NamespaceCapture> made
+) : ISource
 {
-    // Each node uploads up to five packs at a time, and an S3 store buffers their parts.
-    private const int NodesAtOnce = 4;
+    // Saves a small site its interim point, and still commits the other sources within a minute.
+    private static readonly TimeSpan s_wait = TimeSpan.FromSeconds(20);
 
-    private readonly SourceStorage _storage =
-        context.Storage ?? throw new InvalidOperationException("a capture needs the store");
+    private readonly SourceStorage _storage = context.RequiredStorage;
+    private readonly CaptureLog _log = CaptureLog.Of(context.RequiredStorage);
 
     public string Name => options.Name;
 
     public async Task<ICapture> BeginAsync(CancellationToken cancellationToken)
     {
-        var survey = await context.Progress.StepAsync(
-            "volumes/find",
-            "find the volumes and their nodes",
-            () => VolumeSurvey.ReadAsync(options, context, cancellationToken),
-            found => $"{found.Wanted.Count} of {HumanText.Count(found.Cluster.Volumes.Count, "volume")} to copy"
-        );
-        if (survey.Wanted.Count == 0)
+        if (made.Count > 0 && made.All(capture => capture.Failure is not null))
         {
-            return new VolumesCapture(context.Cluster, survey, [], null);
+            ExceptionDispatchInfo.Throw(made[0].Failure!);
         }
 
-        var files = await new ResticFiles(_storage.Store, _storage.Layout).InUseAsync(cancellationToken);
-        var restic = new LocalRestic(
-            options.Tools,
-            (await options.Tools.RequireAsync(cancellationToken)).Program,
-            files,
-            ResticPassword.Derive(_storage)
+        var found = await context.Progress.StepAsync(
+            "volumes/find",
+            "find the volumes and their snapshots",
+            async () =>
+                new VolumeSurvey(options, context, await VolumeSite.ReadAsync(options, context, cancellationToken), []),
+            survey =>
+                $"{survey.Wanted.Count} of {HumanText.Count(survey.Cluster.Volumes.Count, "volume")} are backed up"
         );
-        survey.Findings.AddRange(
-            await new UnfinishedPutsSweep(_storage.Store, _storage.Layout.SharedPrefix(Name)).RunAsync(
-                cancellationToken
-            )
+        var isFirst = context.Jobs is not null && found.Site.Facts.Captures?.Since != since;
+        var newest = await AwaitCapturesAsync(found.Namespaces, isFirst ? s_wait : TimeSpan.Zero, cancellationToken);
+        var captures = await ReadAsync(newest, cancellationToken);
+        var survey = new VolumeSurvey(options, context, found.Site, captures);
+        var point = new PointVolumes(survey, newest, captures, since, context.Clock.GetUtcNow());
+        var facts = point.Facts with { IsInterim = isFirst && point.Facts.Captures!.Pending.Count > 0 };
+        var password = facts.Volumes > 0 ? ResticPassword.Derive(_storage) : null;
+        facts = facts with { PasswordId = password is null ? null : ResticPassword.IdOf(password) };
+        var ofStore = password is null
+            ? []
+            : await CheckRepositoriesAsync(facts, found.Site.Facts, captures, cancellationToken);
+        return new VolumesCapture(
+            new SourceReport(SourceFacts.ToJson(facts), [.. point.Findings.Union(ofStore)], point.LeftOut),
+            password
         );
-        var stored = await files.ListAsync(null, cancellationToken);
-        var health = new ResticHealth(restic, _storage);
-        var loss = health.FindLostSnapshots(stored, survey.Earlier, context.Accepted.Contains(Name));
-        DateTimeOffset? replacedAt =
-            loss is not null && !stored.ContainsKey(ResticFile.Configuration) ? context.Clock.GetUtcNow() : null;
-        await new ResticSetup(options.Tools, _storage, restic).RunAsync(stored.Keys, survey.Earlier, cancellationToken);
-        var writer = new ResticWriter(_storage.Store, files, _storage.BandwidthLimiter);
-        var results = await CopyAsync(
-            new NodeCopies(options, context, survey, restic, writer, cancellationToken),
-            new ServerFinder(options, survey),
-            [.. await health.WithStoredSnapshotsAsync(survey.Wanted, stored, cancellationToken)],
+    }
+
+    /// <returns>The newest capture of each of these namespaces that has one.</returns>
+    private async Task<List<CaptureEntry>> AwaitCapturesAsync(
+        IReadOnlyList<string> spaces,
+        TimeSpan wait,
+        CancellationToken cancellationToken
+    )
+    {
+        var poll = new Poll(context.Clock, wait);
+        var newest = await ListAsync();
+        Missing().ForEach(space => context.Jobs?.Enqueue(space));
+        while (Missing().Count > 0 && await poll.NextAsync(cancellationToken))
+        {
+            newest = await ListAsync();
+        }
+
+        return newest;
+
+        List<string> Missing() =>
+            [
+                .. spaces.Except(
+                    newest
+                        .Where(entry => entry.IsSince(since, context.Clock.GetUtcNow()))
+                        .Select(entry => entry.Namespace)
+                ),
+            ];
+
+        async Task<List<CaptureEntry>> ListAsync()
+        {
+            var all = await _log.ListAsync(null, cancellationToken);
+            return [.. spaces.SelectMany(space => all[space].Take(1))];
+        }
+    }
+
+    private async Task<List<NamespaceCapture>> ReadAsync(
+        List<CaptureEntry> entries,
+        CancellationToken cancellationToken
+    )
+    {
+        var stored = _log.FindAllAsync(
+            entries.ExceptBy(made.Select(capture => capture.Id), entry => entry.Id),
             cancellationToken
         );
-        await RefuseRemovedAsync(files, stored.Concat(writer.Written), results, cancellationToken);
-        var captured = results.OrderBy(result => result.Wanted.Volume.Name, StringComparer.Ordinal).ToList();
-        var hasSnapshots = captured.Exists(result => result.Snapshot is not null);
-        if (
-            !hasSnapshots
-            && captured.Find(result => !result.IsUnused && !result.IsRemoved) is { } failed
-            && captured.TrueForAll(result => result.AfterFailure is null)
-        )
-        {
-            throw new SourceUnavailableException(
-                $"no volume could be copied; {failed.Wanted.Volume.Name}: {failed.Problem!.Message}",
-                failed.Problem.Hint
-            );
-        }
-        survey.Findings.AddRange(
-            new[] { loss, hasSnapshots ? await health.CheckAsync(cancellationToken) : null }.OfType<Finding>()
-        );
-        return new VolumesCapture(context.Cluster, survey, captured, hasSnapshots ? restic.Password : null)
-        {
-            ReplacedAt = replacedAt,
-        };
+        return
+        [
+            .. made.IntersectBy(entries.Select(entry => entry.Id), capture => capture.Id),
+            .. await stored.Select(pair => pair.Capture).OfType<NamespaceCapture>().ToListAsync(cancellationToken),
+        ];
     }
 
-    // New snapshots share packs with old ones. A prune that ran meanwhile, after this run lost its lease, may have removed them.
-    private static async Task RefuseRemovedAsync(
-        ResticFiles files,
-        IEnumerable<KeyValuePair<ResticFile, long>> expected,
-        IEnumerable<CopyResult> results,
+    private async Task<List<Finding>> CheckRepositoriesAsync(
+        VolumesFacts facts,
+        VolumesFacts last,
+        List<NamespaceCapture> captures,
         CancellationToken cancellationToken
     )
     {
-        var now = await files.ListAsync(null, cancellationToken);
-        var lost = expected
-            .Where(file => now.GetValueOrDefault(file.Key, -1) != file.Value)
-            .Select(file => file.Key)
-            .Concat(
-                results
-                    .Select(result => result.Snapshot)
-                    .OfType<VolumeSnapshot>()
-                    .Select(snapshot => new ResticFile(ResticFile.Snapshots, snapshot.Snapshot))
-                    .Except(now.Keys)
-            )
-            .ToList();
-        if (lost.Count > 0)
+        var restics = await CaptureRestic.FindAsync(options.Tools, context, cancellationToken);
+        var byRepository = facts.AllSnapshots().ToLookup(snapshot => snapshot.Repository);
+        var opened = captures
+            .Where(capture => capture.PasswordId == facts.PasswordId)
+            .Select(capture => capture.Repository)
+            .OfType<string>()
+            .Concat(last.PasswordId == facts.PasswordId ? last.Snapshots.Select(snapshot => snapshot.Repository) : []);
+        foreach (var repository in byRepository.Select(same => same.Key).Except(opened))
         {
-            throw new SourceUnavailableException(
-                $"{lost[0]} disappeared from {files.Description} during the backup",
-                "find out what deletes objects there: a prune, a bucket lifecycle rule or a user; then run the backup again"
+            await new ResticSetup(options.Tools, _storage, restics.Open(repository)).AddPasswordAsync(
+                cancellationToken
             );
         }
-    }
 
-    private async Task<List<CopyResult>> CopyAsync(
-        NodeCopies nodes,
-        ServerFinder finder,
-        IReadOnlyList<WantedVolume> volumes,
-        CancellationToken cancellationToken
-    )
-    {
-        var servers = await finder.FindAsync(volumes, cancellationToken);
-        var served = servers.Select(server => server.Data.Volume.Name).ToHashSet();
-        var results = new ConcurrentBag<CopyResult>();
-        await Parallel.ForEachAsync(
-            finder.Group(volumes, servers).GroupBy(group => group[0].Node),
-            new ParallelOptions { MaxDegreeOfParallelism = NodesAtOnce, CancellationToken = cancellationToken },
-            async (groups, stop) =>
-            {
-                foreach (var group in groups)
-                {
-                    group.ForEach(wanted => context.Progress.Report(Started(wanted)));
-                    var hasServers = group.Exists(wanted => served.Contains(wanted.Volume.Name));
-                    foreach (var result in await new GroupCopy(nodes, finder, group).RunAsync(hasServers, stop))
-                    {
-                        results.Add(result);
-                        context.Progress.Report(Ended(result));
-                    }
-                }
-            }
-        );
-        return [.. results];
-    }
-
-    private static RunEvent Started(WantedVolume wanted) =>
-        new(
-            $"volumes/{wanted.Volume.Name}",
-            RunEventKind.Started,
-            $"copy {wanted.Volume.Name} from {wanted.Node ?? "its node"}"
-        );
-
-    private static RunEvent Ended(CopyResult result)
-    {
-        var (kind, text) = result switch
+        // A large repository takes long to list, and the point that follows checks it.
+        if (facts.IsInterim)
         {
-            { IsUnused: true } => (RunEventKind.Ended, "not used yet"),
-            { IsCurrent: true } => (RunEventKind.Ended, "not used since its last snapshot"),
-            { IsRemoved: true } => (RunEventKind.Ended, "released"),
-            { Problem: null, Fresh: { } fresh } => (
-                RunEventKind.Ended,
-                $"{HumanText.Count(fresh.Files, "file")}, {HumanText.Size(fresh.Bytes)}, {HumanText.Size(fresh.AddedBytes)} added; {fresh.DescribeConsistency()}"
+            return [];
+        }
+
+        List<Finding?> findings =
+        [
+            .. await new UnfinishedPutsSweep(_storage.Store, _storage.Layout.SharedPrefix(Name)).RunAsync(
+                cancellationToken
             ),
-            _ => (RunEventKind.Failed, result.Problem!.Message.Replace("\n", ": ", StringComparison.Ordinal)),
-        };
-        return new RunEvent($"volumes/{result.Name}", kind, text);
+        ];
+        var listing = await VolumesListing.ReadAsync(_storage.Store, _storage.Layout, cancellationToken);
+        foreach (var same in byRepository)
+        {
+            var stored = listing[same.Key];
+            var restic = restics.Open(same.Key, stored.Unused);
+            findings.Add(
+                stored.FindMissing(same) is { } missing
+                    ? ResticCheck.Damaged(restic.Files, missing)
+                    : await new ResticHealth(restic, _storage).CheckAsync(stored, cancellationToken)
+            );
+        }
+
+        return [.. findings.OfType<Finding>()];
     }
 }

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
@@ -6,7 +5,6 @@ using Dr.Infrastructure.KubernetesApi;
 using Dr.Manifests;
 using Dr.Modules.Restores;
 using Dr.Modules.Sources;
-using Dr.Recovery;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Format;
 
@@ -16,24 +14,35 @@ namespace Dr.Sources.Volumes.Capture;
 internal sealed class VolumeSurvey
 {
     private readonly VolumeOptions _options;
-    private readonly NodeLogin _login;
-    private readonly IReadOnlyList<string> _accepted;
-    private readonly RecoveryPointId? _lastPoint;
-    private readonly ConcurrentDictionary<string, SshAccess> _logins = new();
 
-    private VolumeSurvey(VolumeOptions options, SourceContext context, ClusterStorage cluster, RecoveryPoint? last)
+    private readonly IReadOnlyList<string> _accepted;
+
+    /// <param name="captures">The newest of some namespaces. They take precedence over the last point.</param>
+    public VolumeSurvey(
+        VolumeOptions options,
+        SourceContext context,
+        VolumeSite site,
+        IEnumerable<NamespaceCapture> captures
+    )
     {
-        var earlier = last is null ? new([], 0) : VolumesFacts.Of(last.Manifest);
-        (_options, Cluster) = (options, cluster);
-        _login = options.LoginWith(context.Configured);
-        (Earlier, _accepted, _lastPoint) = (earlier, context.Accepted, last?.Id);
+        (_options, _accepted, Site) = (options, context.Accepted, site);
+        var cluster = site.Cluster;
+        Earlier =
+        [
+            .. captures
+                .OrderByDescending(capture => capture.Id)
+                .SelectMany(capture => capture.Snapshots())
+                .Concat(site.Facts.Snapshots.Select(snapshot => snapshot with { IsPending = false }))
+                .DistinctBy(snapshot => snapshot.Uid)
+                .DistinctBy(snapshot => snapshot.Name),
+        ];
         foreach (var volume in cluster.Volumes)
         {
             Add(volume);
         }
 
         // A claim that has lost its volume keeps its last snapshot, so that no prune removes its files.
-        foreach (var snapshot in earlier.Snapshots.Where(snapshot => cluster.LacksVolume(snapshot.Name)))
+        foreach (var snapshot in Earlier.Where(snapshot => cluster.LacksVolume(snapshot.Name)))
         {
             var gone = ClusterVolume.Gone(snapshot.Name, snapshot.Volume, snapshot.Uid, snapshot.StorageClass);
             if (
@@ -55,10 +64,16 @@ internal sealed class VolumeSurvey
         );
     }
 
-    public ClusterStorage Cluster { get; }
+    public VolumeSite Site { get; }
 
-    /// <summary>Of the last backup.</summary>
-    public VolumesFacts Earlier { get; }
+    public ClusterStorage Cluster => Site.Cluster;
+
+    /// <summary>The last snapshot of each volume.</summary>
+    public IReadOnlyList<VolumeSnapshot> Earlier { get; }
+
+    /// <summary>Those that have a volume to copy.</summary>
+    public IReadOnlyList<string> Namespaces =>
+        [.. Wanted.Select(wanted => wanted.Volume.Namespace).Distinct().Order(StringComparer.Ordinal)];
 
     public List<WantedVolume> Wanted { get; } = [];
 
@@ -75,59 +90,28 @@ internal sealed class VolumeSurvey
         CancellationToken cancellationToken
     )
     {
-        using var api = await options.ConnectAsync(context, cancellationToken);
-        await api.RequireEtcdAsync(cancellationToken);
-        var last = await FindLastAsync(context, cancellationToken);
-        var hadVolumes = last is not null && VolumesFacts.Of(last.Manifest).Volumes > 0;
         var survey = new VolumeSurvey(
             options,
             context,
-            await ClusterStorage.ReadAsync(api, needsNodes: hadVolumes, cancellationToken),
-            last
+            await VolumeSite.ReadAsync(options, context, cancellationToken),
+            []
         );
-        for (var index = 0; index < survey.Wanted.Count; index++)
-        {
-            survey.Wanted[index] = await survey.ChooseNodeAsync(survey.Wanted[index], cancellationToken);
-        }
+        await survey.ChooseNodesAsync(cancellationToken);
         return survey;
     }
 
-    /// <summary>Logs in to the node of some volumes.</summary>
-    /// <exception cref="DrException">The node is unknown, or cannot be reached.</exception>
-    public async Task<IHost> ConnectAsync(string? node, CancellationToken cancellationToken)
+    /// <inheritdoc cref="ChooseNodeAsync"/>
+    public async Task ChooseNodesAsync(CancellationToken cancellationToken)
     {
-        if (node is null || !Cluster.Nodes.ContainsKey(node))
+        for (var index = 0; index < Wanted.Count; index++)
         {
-            throw node is null
-                ? new SourceUnavailableException(
-                    "its node is unknown: neither its node affinity nor its pods name a node",
-                    "recreate the PersistentVolume with a node affinity, or list it under volumes.exclude in dr.yaml"
-                )
-                : new SourceUnavailableException(
-                    $"its node {node} is no longer in the cluster",
-                    "restore the volume onto another node with `--only volumes`, or delete the PersistentVolume"
-                );
+            Wanted[index] = await ChooseNodeAsync(Wanted[index], cancellationToken);
         }
-
-        if (!_logins.TryGetValue(node, out var login))
-        {
-            login = _logins[node] = await _login.FindAsync(node, Cluster, _options.Tools.Connect, cancellationToken);
-        }
-
-        return _options.Tools.Connect(node, login);
     }
 
-    // The source may have failed for longer than the recent points reach.
-    private static async Task<RecoveryPoint?> FindLastAsync(SourceContext context, CancellationToken cancellationToken)
-    {
-        var point = context.NewestWith(VolumesFacts.Source);
-        if (point is null && context is { Recent.Count: > 0, Storage: { } storage })
-        {
-            var all = await storage.Catalog().ReadRecentAsync(DateTimeOffset.MinValue, cancellationToken);
-            point = all.FirstOrDefault(older => older.Sources.Contains(VolumesFacts.Source));
-        }
-        return point;
-    }
+    /// <inheritdoc cref="VolumeSite.ConnectAsync"/>
+    public Task<IHost> ConnectAsync(string? node, CancellationToken cancellationToken) =>
+        Site.ConnectAsync(node, cancellationToken);
 
     /// <summary>If pods on several nodes use a volume, takes a node that answers, and checks that the others have the same directory.</summary>
     private async Task<WantedVolume> ChooseNodeAsync(WantedVolume wanted, CancellationToken cancellationToken)
@@ -164,9 +148,9 @@ internal sealed class VolumeSurvey
 
     // A claim that was created again has a new volume. Its last snapshot applies to that.
     private VolumeSnapshot? EarlierOf(ClusterVolume volume) =>
-        Earlier.Snapshots.FirstOrDefault(snapshot => snapshot.Uid == volume.Uid)
+        Earlier.FirstOrDefault(snapshot => snapshot.Uid == volume.Uid)
         ?? Earlier
-            .Snapshots.Where(snapshot => snapshot.Name == volume.Name)
+            .Where(snapshot => snapshot.Name == volume.Name)
             .Select(snapshot =>
                 snapshot with
                 {
@@ -185,6 +169,13 @@ internal sealed class VolumeSurvey
                 }
             )
             .FirstOrDefault();
+
+    private RecoveryPointId? LastConsistentPointOf(ClusterVolume volume) =>
+        WantedVolume.ConsistentPointOf(
+            Site.Facts.Snapshots.FirstOrDefault(snapshot => snapshot.Uid == volume.Uid)
+                ?? Site.Facts.Snapshots.FirstOrDefault(snapshot => snapshot.Name == volume.Name),
+            Site.Last?.Id
+        );
 
     private static bool IsBorrowed(ClusterVolume volume) =>
         volume.Content.TextAt("spec", "claimRef", "namespace") == ClusterStorage.TemporarySpace
@@ -233,7 +224,7 @@ internal sealed class VolumeSurvey
                 {
                     Pause = _options.Pauses.FirstOrDefault(pause => pause.Selector.Matches(volume)),
                     IgnoresDatabases = IsIn(_options.IgnoreDatabases),
-                    EarlierPoint = _lastPoint,
+                    LastConsistentPoint = LastConsistentPointOf(volume),
                     MayBeEmpty = IsIn(_options.MayBeEmpty),
                     IsAccepted = _accepted.Contains($"{_options.Name}:{volume.Name}"),
                 }

@@ -22,14 +22,11 @@ internal sealed record WantedVolume(ClusterVolume Volume, string? Node, VolumeSn
     /// <summary>Patterns of restic, relative to the volume, for the files that a database's own copy replaces.</summary>
     public IReadOnlyList<string> Excluded { get; init; } = [];
 
-    /// <summary>The point that names <see cref="Earlier"/>; null if that is not known.</summary>
-    public RecoveryPointId? EarlierPoint { get; init; }
+    /// <summary>The data of <see cref="Earlier"/> is believed intact, so restic need not run if no file has changed.</summary>
+    public bool TrustsEarlier { get; init; }
 
     /// <summary>The newest earlier point with a snapshot of it that is known to be good.</summary>
-    public RecoveryPointId? LastConsistentPoint =>
-        Earlier is { Consistency: not Consistency.Unknown, Inconsistency: null, IsIncomplete: false }
-            ? EarlierPoint
-            : Earlier?.LastConsistentPoint;
+    public RecoveryPointId? LastConsistentPoint { get; init; }
 
     /// <summary>Only its claim exists.</summary>
     public bool IsGone { get; init; }
@@ -39,6 +36,12 @@ internal sealed record WantedVolume(ClusterVolume Volume, string? Node, VolumeSn
 
     /// <summary>Other nodes on which its pods use a different directory of the same path.</summary>
     public IReadOnlyList<string> UnsharedNodes { get; init; } = [];
+
+    /// <summary>The <see cref="LastConsistentPoint"/> of a volume that has this snapshot in that point.</summary>
+    public static RecoveryPointId? ConsistentPointOf(VolumeSnapshot? snapshot, RecoveryPointId? point) =>
+        snapshot is { Consistency: not Consistency.Unknown, Inconsistency: null, IsIncomplete: false }
+            ? point
+            : snapshot?.LastConsistentPoint;
 
     /// <summary>Why a new snapshot must not replace the earlier one; null if it may.</summary>
     public string? AnomalyOf(VolumeSnapshot fresh, bool isHalfRestored) =>

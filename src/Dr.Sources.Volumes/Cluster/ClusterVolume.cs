@@ -35,6 +35,13 @@ public sealed record ClusterVolume(JsonObject Content)
     /// <inheritdoc cref="VolumeSnapshot.Name"/>
     public string Name => Claim ?? $"{VolumeSnapshot.Unbound}/{Volume}";
 
+    /// <summary>With whose volumes it is captured. A released volume stays with the namespace of its last claim.</summary>
+    public string Namespace =>
+        // The name becomes part of a key. A namespace is a DNS label, like the name of a cluster.
+        ClusterName.TryParse(Claim?.Split('/')[0] ?? Content.TextAt("spec", "claimRef", "namespace"), out var label)
+            ? $"{label}"
+            : VolumeSnapshot.Unbound;
+
     /// <summary>Its directory on a node; null if it is of another type.</summary>
     public string? Path => Type is "hostPath" or "local" ? Content.TextAt("spec", Type, "path") : null;
 

@@ -21,7 +21,7 @@ internal sealed partial record FileScan(
         $"marks='{Marks}'\n"
         + """
             list() {
-              find "$path/" \( -name '.dr-before-*' -o -name '.dr-restore-*' -o -name '.dr-copy-*' \) -prune -o -printf '%y %s %C@ %i %P\0' 2>/dev/null |
+              find "$path/" \( -name '.dr-before-*' -o -name '.dr-restore-*' -o -name '.dr-copy-*' \) -prune -o -printf '%y %s %C@,%T@ %i %P\0' 2>/dev/null |
                 tr '\n\0' '\001\n'
             }
             probe='

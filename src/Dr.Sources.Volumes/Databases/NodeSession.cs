@@ -44,6 +44,7 @@ internal sealed class NodeSession : IAsyncDisposable
         printf '%s\n' "$$" @end
         setsid "$@" <"$pipe" 3<&- 5<&- &
         worker=$!
+        [ "${needed:-0}" = 0 ] || { echo 1000 >"/proc/$worker/oom_score_adj"; } 2>/dev/null
         {
           rm -f "$pipe"
           while IFS= read -r line <&3; do kill -USR1 $$ || exit; [ -z "$line" ] || printf '%s\n' "$line"; done

@@ -1,24 +1,29 @@
 using Dr.Infrastructure.Hosts;
-using Dr.Sources.Volumes.Gateway;
 using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Databases;
 
 /// <summary>A node on which Dr copies databases.</summary>
-/// <param name="Timeout">For each step of a copy.</param>
-internal sealed record SessionHost(NodeRestic Restic, GatewayRights Rights, TimeSpan Timeout, TimeProvider Clock)
+/// <param name="Step">The step of the namespace's capture, for progress.</param>
+internal sealed record SessionHost(NodeBackup Backup, string Step, TimeProvider Clock)
 {
-    public IHost Host => Restic.Host;
+    /// <summary>For what cannot show progress, such as a database's own backup tool.</summary>
+    public static readonly TimeSpan DefaultTimeout = TimeSpan.FromHours(6);
+
+    public IHost Host => Backup.Restic.Host;
+
+    /// <summary>For each step of a session.</summary>
+    public TimeSpan Timeout => Backup.Timeout ?? DefaultTimeout;
 
     /// <summary>Dr's own directory on the node.</summary>
-    public string Folder => Restic.Folder;
+    public string Folder => Backup.Restic.Folder;
 
     /// <summary>Stores entries of a session's directory.</summary>
     public Task<StoredPart> StoreAsync(
         NodeSession session,
         IReadOnlyList<string> names,
         CancellationToken cancellationToken
-    ) => StoredPart.StoreAsync(Restic, Rights, session.Directory, names, Timeout, cancellationToken);
+    ) => StoredPart.StoreAsync(Backup, Step, session.Directory, names, cancellationToken);
 }
 
 /// <summary>The directory that a <see cref="NodeSession"/> works in. The session may use half of its free space.</summary>

@@ -31,7 +31,7 @@ internal sealed class ResticDocuments(ResticReader reader, ResticWriter writer)
 
     /// <returns>Its id.</returns>
     public Task<string> WriteSnapshotAsync(JsonNode snapshot, CancellationToken cancellationToken) =>
-        PutAsync(
+        writer.PutAsync(
             ResticFile.Snapshots,
             reader.Cipher.Seal(JsonSerializer.SerializeToUtf8Bytes(snapshot)),
             cancellationToken
@@ -48,13 +48,13 @@ internal sealed class ResticDocuments(ResticReader reader, ResticWriter writer)
         foreach (var same in blobs.GroupBy(blob => blob.Type, blob => blob.Content))
         {
             var (content, entries) = Pack(same.Key, same.DistinctBy(IdOf));
-            var id = await PutAsync(ResticFile.Data, content, cancellationToken);
+            var id = await writer.PutAsync(ResticFile.Data, content, cancellationToken);
             packs.Add(new JsonObject { ["id"] = id, ["blobs"] = entries });
             size += content.Length;
         }
 
         var index = JsonSerializer.SerializeToUtf8Bytes(new JsonObject { ["packs"] = packs });
-        await PutAsync(ResticFile.Index, reader.Cipher.Seal(index), cancellationToken);
+        await writer.PutAsync(ResticFile.Index, reader.Cipher.Seal(index), cancellationToken);
         return size;
     }
 
@@ -127,14 +127,6 @@ internal sealed class ResticDocuments(ResticReader reader, ResticWriter writer)
                 );
             }
         }
-    }
-
-    private async Task<string> PutAsync(string type, byte[] content, CancellationToken cancellationToken)
-    {
-        var file = new ResticFile(type, IdOf(content));
-        await writer.RequireSameRepositoryAsync(cancellationToken);
-        await writer.PutAsync(file, new MemoryStream(content), cancellationToken);
-        return file.Id;
     }
 
     private static byte[] LengthOf(byte[] content)

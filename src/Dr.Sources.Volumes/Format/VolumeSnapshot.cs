@@ -31,6 +31,19 @@ public sealed record VolumeSnapshot
     /// <summary>restic's id, which is the SHA-256 of the snapshot file.</summary>
     public required string Snapshot { get; init; }
 
+    /// <summary>See <see cref="RepositoryPath"/>.</summary>
+    public string Repository { get; init; } = RepositoryPath.OfCluster;
+
+    /// <summary>For a restore: the password from its capture, encrypted with age, if the point has another. Otherwise null.</summary>
+    public string? SealedPassword { get; init; }
+
+    /// <summary>Of the names, sizes, times and inodes of its files, if none changed during the copy. Otherwise null.</summary>
+    public string? ListingDigest { get; init; }
+
+    /// <summary>The capture of its namespace had not ended when the point was committed, so this is an earlier snapshot.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsPending { get; init; }
+
     public required DateTimeOffset CapturedAt { get; init; }
 
     public required long Files { get; init; }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Dr.Manifests;
 using Dr.Modules.Topology;
 
@@ -16,7 +17,7 @@ public sealed record VolumesFacts(IReadOnlyList<VolumeSnapshot> Snapshots, int N
     /// <summary>What was found in each volume that is in an abnormal state; null if there is none. A restore does not use these.</summary>
     public IReadOnlyList<VolumeSnapshot>? Unaccepted { get; init; }
 
-    /// <summary>When a backup replaced a lost repository with an empty one; null if none has.</summary>
+    /// <summary>When an earlier release replaced the lost repository of the cluster with an empty one; null if none has.</summary>
     public DateTimeOffset? ReplacedAt { get; init; }
 
     /// <summary>The points that retention keeps with this one, see <see cref="SourceFacts.KeptPoints"/>; null if there are none.</summary>
@@ -31,6 +32,16 @@ public sealed record VolumesFacts(IReadOnlyList<VolumeSnapshot> Snapshots, int N
             is [_, ..] points
             ? points
             : null;
+
+    /// <summary>Null for a point of a release that had no captures.</summary>
+    public PointCaptures? Captures { get; init; }
+
+    /// <inheritdoc cref="Manifest.IsInterim"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsInterim { get; init; }
+
+    /// <inheritdoc cref="SourceFacts.FilesCapturedAt"/>
+    public DateTimeOffset? OldestCapture { get; init; }
 
     public int Volumes => Snapshots.Count;
 

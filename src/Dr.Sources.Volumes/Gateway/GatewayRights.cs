@@ -12,7 +12,4 @@ internal sealed record GatewayRights(ResticWriter? Writer, IReadOnlyList<string>
     /// <summary>Enough for a backup.</summary>
     public static GatewayRights Append(ResticWriter writer) =>
         new(writer, [ResticFile.Data, ResticFile.Index, ResticFile.Snapshots]);
-
-    /// <summary>Enough to create the repository, or to add a password.</summary>
-    public static GatewayRights Initialize(ResticWriter writer) => new(writer, [ResticFile.Config, ResticFile.Keys]);
 }

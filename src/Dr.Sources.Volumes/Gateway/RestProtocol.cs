@@ -7,7 +7,7 @@ namespace Dr.Sources.Volumes.Gateway;
 
 /// <summary>Answers the requests of restic's REST protocol, version 2.</summary>
 /// <remarks>
-/// restic's locks stay in memory, so a killed run leaves none, and reading needs no write access to the store. The cluster's lease
+/// restic's locks stay in memory, so a killed run leaves none, and reading needs no write access to the store. Dr's own lease
 /// keeps a backup and a prune apart.
 /// </remarks>
 internal sealed class RestProtocol(ResticFiles files, GatewayRights rights)
@@ -31,9 +31,7 @@ internal sealed class RestProtocol(ResticFiles files, GatewayRights rights)
         }
         else if (ResticFile.Parse(path) is not { } file)
         {
-            // A store has no directories to create.
-            var creates = request.HttpMethod == "POST" && path.Length == 0;
-            await exchange.RespondAsync(creates ? HttpStatusCode.OK : HttpStatusCode.NotFound, cancellationToken);
+            await exchange.RespondAsync(HttpStatusCode.NotFound, cancellationToken);
         }
         else if (request.HttpMethod is "GET" or "HEAD")
         {
@@ -117,7 +115,7 @@ internal sealed class RestProtocol(ResticFiles files, GatewayRights rights)
                 _locks.TryRemove(file, out _);
                 return true;
             case ("POST", var type) when rights.Writer is { } writer && rights.Types.Contains(type):
-                await writer.PutAsync(file, request.InputStream, cancellationToken);
+                await writer.PutAsync(file, request.InputStream, request.ContentLength64, cancellationToken);
                 return true;
             case ("DELETE", var type) when rights.DeleteAsync is { } delete && rights.Types.Contains(type):
                 await delete(file, cancellationToken);

@@ -20,6 +20,9 @@ internal readonly record struct ResticFile(string Type, string Id)
     /// <summary>What its bytes must have. The configuration has none.</summary>
     public Digest Digest => Digest.FromHash(Convert.FromHexString(Id[^64..]));
 
+    /// <summary>Its id; for a pack list, that of its index.</summary>
+    public string OwnerId => Type == Packs ? Id[..64] : Id;
+
     public static bool IsFolder(string type) => type is Data or Index or Keys or Locks or Snapshots;
 
     /// <summary>Reads a path of the REST protocol, or a path in the repository. Null for any other.</summary>

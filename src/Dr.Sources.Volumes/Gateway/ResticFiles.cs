@@ -4,69 +4,73 @@ using Dr.Stores;
 
 namespace Dr.Sources.Volumes.Gateway;
 
-/// <summary>The files of a cluster's repository in a store, in restic's own layout. Safe for concurrent use.</summary>
-internal sealed class ResticFiles(IObjectReader reader, StoreLayout layout)
+/// <summary>The files of one repository in a store, in restic's own layout. Safe for concurrent use.</summary>
+/// <param name="repository">See <see cref="RepositoryPath"/>.</param>
+internal sealed class ResticFiles(IObjectReader reader, StoreLayout layout, string repository)
 {
     private const string UnusedSuffix = ".unused";
-
-    private readonly string _prefix = layout.SharedPrefix(VolumesFacts.Source);
 
     // Files never change, and restic reads a pack in many ranges.
     private readonly ConcurrentDictionary<ResticFile, long> _sizes = new();
 
+    public string Repository => repository;
+
+    public string Prefix { get; } = $"{layout.Root}{repository}/";
+
     /// <summary>The ids of the indexes and packs that listings leave out.</summary>
     public IReadOnlySet<string> Hidden { get; private init; } = new HashSet<string>();
 
-    /// <summary>The objects that the listings so far have shown in an archive class.</summary>
-    public ConcurrentQueue<ObjectKey> InArchiveClass { get; } = new();
+    /// <summary>Null to read every file from the store, as a check must.</summary>
+    public IndexCache? Cache { get; init; }
 
-    public string Description => $"the restic repository {_prefix} in {reader.Description}";
+    public string Description => $"the restic repository {Prefix} in {reader.Description}";
 
-    public ObjectKey KeyOf(ResticFile file) => ObjectKey.Parse($"{_prefix}{file}");
+    public ObjectKey KeyOf(ResticFile file) => ObjectKey.Parse($"{Prefix}{file}");
 
     /// <summary>An empty object which records that a prune has given up this index or pack, and could not delete it yet.</summary>
-    public ObjectKey UnusedMarkerOf(string id) => ObjectKey.Parse($"{_prefix}{ResticFile.Index}/{id}{UnusedSuffix}");
+    public ObjectKey UnusedMarkerOf(string id) => ObjectKey.Parse($"{Prefix}{ResticFile.Index}/{id}{UnusedSuffix}");
+
+    /// <summary>The reverse of <see cref="UnusedMarkerOf"/>; null for any other key.</summary>
+    public static string? UnusedIdOf(ObjectKey key) =>
+        $"{key}".EndsWith(UnusedSuffix, StringComparison.Ordinal) ? Path.GetFileNameWithoutExtension($"{key}") : null;
 
     /// <summary>The repository without the files that a prune has given up. Their locks are not extended, so no new snapshot may use them.</summary>
-    public async Task<ResticFiles> InUseAsync(CancellationToken cancellationToken) =>
-        new(reader, layout)
-        {
-            Hidden = await reader
-                .ListAsync($"{_prefix}{ResticFile.Index}/", cancellationToken)
-                .Select(entry => $"{entry.Key}")
-                .Where(key => key.EndsWith(UnusedSuffix, StringComparison.Ordinal))
-                .Select(key => Path.GetFileNameWithoutExtension(key))
-                .ToHashSetAsync(cancellationToken: cancellationToken),
-        };
+    public ResticFiles Without(IReadOnlySet<string> unused) =>
+        new(reader, layout, repository) { Hidden = unused, Cache = Cache };
 
-    public ResticFile? FileOf(ObjectKey key) => ResticFile.ParseStored($"{key}"[_prefix.Length..]);
+    /// <summary>Null if the key is not that of a file of this repository.</summary>
+    public ResticFile? FileOf(ObjectKey key) =>
+        ResticFile.ParseStored($"{key}"[Prefix.Length..]) is { Type: not ResticFile.Locks } file && KeyOf(file) == key
+            ? file
+            : null;
+
+    /// <summary>Lists one folder. That of the indexes also has the pack lists and the markers.</summary>
+    /// <param name="folder">Null for all folders.</param>
+    public async Task<ResticListing> ListFolderAsync(string? folder, CancellationToken cancellationToken)
+    {
+        var listing = new ResticListing(this);
+        await foreach (var entry in reader.ListAsync(folder is null ? Prefix : $"{Prefix}{folder}/", cancellationToken))
+        {
+            listing.Add(entry);
+        }
+
+        return listing;
+    }
 
     /// <summary>The size of each file.</summary>
     /// <param name="type">Null for all files.</param>
     public async Task<Dictionary<ResticFile, long>> ListAsync(string? type, CancellationToken cancellationToken)
     {
-        var files = new Dictionary<ResticFile, long>();
-        var folder = type == ResticFile.Packs ? ResticFile.Index : type;
-        await foreach (
-            var entry in reader.ListAsync(folder is null ? _prefix : $"{_prefix}{folder}/", cancellationToken)
-        )
+        var listing = await ListFolderAsync(type == ResticFile.Packs ? ResticFile.Index : type, cancellationToken);
+        var sizes = listing
+            .Sizes.Where(file => (type ?? file.Key.Type) == file.Key.Type && !Hidden.Contains(file.Key.OwnerId))
+            .ToDictionary();
+        foreach (var (file, size) in sizes)
         {
-            if (
-                FileOf(entry.Key) is { Type: not ResticFile.Locks } file
-                && KeyOf(file) == entry.Key
-                && (type ?? file.Type) == file.Type
-                && !Hidden.Contains(file.Id.Split('.')[0])
-            )
-            {
-                files[file] = entry.Size;
-                if (entry.IsInArchiveClass)
-                {
-                    InArchiveClass.Enqueue(entry.Key);
-                }
-            }
+            _sizes[file] = size;
         }
 
-        return files;
+        return sizes;
     }
 
     /// <summary>Whether one of these indexes is gone. A reader holds no lease, so a prune may move the data that it is reading.</summary>
@@ -79,6 +83,19 @@ internal sealed class ResticFiles(IObjectReader reader, StoreLayout layout)
         : await reader.FindAsync(KeyOf(file), cancellationToken) is { } entry ? _sizes[file] = entry.Size
         : null;
 
-    public Task<Stream> OpenAsync(ResticFile file, long offset, long? count, CancellationToken cancellationToken) =>
-        reader.OpenAsync(KeyOf(file), offset, count, cancellationToken);
+    public async Task<Stream> OpenAsync(ResticFile file, long offset, long? count, CancellationToken cancellationToken)
+    {
+        if (Cache is null || file.Type is not (ResticFile.Index or ResticFile.Packs))
+        {
+            return await reader.OpenAsync(KeyOf(file), offset, count, cancellationToken);
+        }
+
+        var content = await Cache.ReadAsync(
+            file,
+            () => reader.OpenAsync(KeyOf(file), 0, null, cancellationToken),
+            cancellationToken
+        );
+        var start = (int)Math.Min(offset, content.Length);
+        return new MemoryStream(content, start, (int)Math.Min(count ?? content.Length, content.Length - start));
+    }
 }

@@ -20,7 +20,9 @@ internal static class VolumeItems
         var captured = facts.Snapshots.Select(snapshot => snapshot.Name);
         var restored = volumes.Destinations().Select(target => target.Snapshot.Name).ToList();
         var absent = source
-            .Findings.Where(finding => finding.Code is Codes.Volumes.NotCaptured or Codes.Volumes.NotProtected)
+            .Findings.Where(finding =>
+                finding.Code is Codes.Volumes.NotCaptured or Codes.Volumes.Pending or Codes.Volumes.NotProtected
+            )
             .ExceptBy(captured, finding => finding.Subject)
             .Where(finding =>
                 plan.Claims is null
@@ -83,7 +85,7 @@ internal static class VolumeItems
     private static RestoreItem ItemOf(VolumeSnapshot snapshot, IReadOnlyList<string> left) =>
         new RestoreItem(Part, snapshot.Name) { Moment = snapshot.CapturedAt }
             .AtBest(
-                snapshot.IsStale ? ItemState.Older : ItemState.Reached,
+                snapshot.IsStale || snapshot.IsPending ? ItemState.Older : ItemState.Reached,
                 "the point has only its snapshot of an earlier backup"
             )
             .AtBest(

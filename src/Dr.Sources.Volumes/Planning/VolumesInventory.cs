@@ -48,6 +48,12 @@ public sealed record VolumesInventory
     /// <summary>Set by a proof: the repository is checked, and a sample is restored into the run's folder.</summary>
     public bool? IsSample { get; init; }
 
+    /// <summary>For that proof: a new folder for restic's cache, which the check of the databases uses too.</summary>
+    public string? Cache { get; init; }
+
+    /// <summary>For that proof: the bytes that the bandwidth allows it to read; null if there is no limit.</summary>
+    public long? ReadLimit { get; init; }
+
     internal static VolumesInventory Bind(YamlSection section, IReadOnlyList<HostEntry> hosts)
     {
         var (nodes, classes) = (section.SectionOrEmpty("nodes"), section.SectionOrEmpty("storageClasses"));

@@ -7,7 +7,7 @@ namespace Dr.Sources.Volumes.Proving;
 
 /// <summary>Lists the databases of a point with their sizes.</summary>
 /// <param name="scratch">A private folder for temporary files.</param>
-internal sealed class DatabaseListing(LocalRestic restic, string scratch)
+internal sealed class DatabaseListing(PointRepositories repositories, string scratch)
 {
     // Beyond this, the whole volume is listed.
     private const int MaxPaths = 300;
@@ -31,13 +31,7 @@ internal sealed class DatabaseListing(LocalRestic restic, string scratch)
                 continue;
             }
 
-            var files = await SnapshotListing.ReadAsync(
-                restic,
-                snapshot,
-                isOld || PathsOn(snapshot).Count > MaxPaths ? [""] : PathsOn(snapshot),
-                scratch,
-                cancellationToken
-            );
+            var files = await ListAsync(snapshot, isOld ? [""] : [.. PathsOn(snapshot)], cancellationToken);
             databases =
             [
                 .. databases.UnionBy(isOld ? StoredDatabase.Guess(snapshot, files) : [], database => database.Name),
@@ -78,6 +72,22 @@ internal sealed class DatabaseListing(LocalRestic restic, string scratch)
                     .Select(place => place.Path),
             ];
     }
+
+    private async Task<List<SnapshotFile>> ListAsync(
+        VolumeSnapshot snapshot,
+        HashSet<string> paths,
+        CancellationToken cancellationToken
+    ) =>
+        await SnapshotListing
+            .ReadAsync(
+                await repositories.OpenAsync(snapshot),
+                snapshot,
+                paths.Count > MaxPaths ? [""] : paths,
+                scratch,
+                cancellationToken
+            )
+            .Where(file => WithParents(file.Path).Any(paths.Contains))
+            .ToListAsync(cancellationToken);
 
     private static bool IsStillThere(StoredDatabase database, List<SnapshotFile> files)
     {

@@ -1,6 +1,7 @@
 using Dr.Errors;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
+using Dr.Modules.Sandboxes;
 using Dr.Modules.Sources;
 using Dr.Proofs;
 using Dr.Runs;
@@ -24,6 +25,8 @@ internal sealed class DatabaseProof(
     private readonly TimeProvider _clock = context.Sandbox.Clock;
     private readonly VolumesFacts _facts = VolumesFacts.Of(context.Manifest);
 
+    public static string CacheIn(Sandbox sandbox) => Path.Combine(sandbox.Folder, "restic-cache");
+
     /// <summary>Small ones come first, so that they are checked every night. Then the one that has waited longest. Pure.</summary>
     public static List<StoredDatabase> InTurn(IEnumerable<StoredDatabase> databases, DatabaseHistory history) =>
         [
@@ -44,24 +47,24 @@ internal sealed class DatabaseProof(
         var history = source.Catalog is { } catalog
             ? (await catalog.ListAsync(cancellationToken)).DatabaseHistory()
             : new([]);
-        var restic = await LocalRestic.OpenAsync(tools, source, cancellationToken);
-        var databases = await new DatabaseListing(restic, context.Sandbox.Folder).ReadAsync(
+        var repositories = new PointRepositories(tools, source, CacheIn(context.Sandbox), cancellationToken);
+        var databases = await new DatabaseListing(repositories, context.Sandbox.Folder).ReadAsync(
             _facts,
             history,
             cancellationToken
         );
-        return await ProveAsync(databases, restic, history, cancellationToken);
+        return await ProveAsync(databases, repositories, history, cancellationToken);
     }
 
     private async Task<ProvenItems> ProveAsync(
         List<StoredDatabase> databases,
-        LocalRestic restic,
+        PointRepositories repositories,
         DatabaseHistory history,
         CancellationToken cancellationToken
     )
     {
         var programs = new EnginePrograms(context.Options, context.Programs, _clock);
-        var trial = new DatabaseTrial(restic, _facts, context.Sandbox, programs);
+        var trial = new DatabaseTrial(repositories, _facts, context.Sandbox, programs, databases);
         var report = new DatabaseRows(context.Manifest, history);
         using var budget = new CancellationTokenSource(context.Options.Deadline / 2, _clock);
         var hasLargeStarted = false;

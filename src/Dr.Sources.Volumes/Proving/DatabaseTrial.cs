@@ -11,7 +11,14 @@ using Dr.Sources.Volumes.Restic;
 namespace Dr.Sources.Volumes.Proving;
 
 /// <summary>Restores one database with all its directories into the sandbox, lets its engine check it, and removes it.</summary>
-internal sealed class DatabaseTrial(LocalRestic restic, VolumesFacts facts, Sandbox sandbox, EnginePrograms programs)
+/// <param name="all">The databases of the proof.</param>
+internal sealed class DatabaseTrial(
+    PointRepositories repositories,
+    VolumesFacts facts,
+    Sandbox sandbox,
+    EnginePrograms programs,
+    IReadOnlyList<StoredDatabase> all
+)
 {
     // Only files and directories remain, so that nothing leads out of the folder. Then the parts are linked by their names.
     // It prints the links that were not parts, and "pg_wal" if that was only a mount point.
@@ -31,6 +38,8 @@ internal sealed class DatabaseTrial(LocalRestic restic, VolumesFacts facts, Sand
 
     private static readonly string[] s_notData = ["log", "pg_log", "pg_stat_tmp"];
 
+    private readonly SqliteBatches _batches = new(repositories, sandbox, programs, all);
+
     /// <returns>The database as its restored files have shown it, and null for the verdict if they are not a database.</returns>
     /// <exception cref="DrException">The store failed, or its data is damaged.</exception>
     public async Task<(StoredDatabase Database, EngineVerdict? Verdict)> RunAsync(
@@ -39,6 +48,11 @@ internal sealed class DatabaseTrial(LocalRestic restic, VolumesFacts facts, Sand
         CancellationToken cancellationToken
     )
     {
+        if (await _batches.FindPassedAsync(stored, cancellationToken) is { } passed)
+        {
+            return (stored, passed);
+        }
+
         var folder = sandbox.NewFolder("volume-database");
         try
         {
@@ -132,7 +146,7 @@ internal sealed class DatabaseTrial(LocalRestic restic, VolumesFacts facts, Sand
         {
             var files = stored.IsFile ? SqliteCopy.FilesOf(Path.GetFileName(database.Path)) : [];
             var result = await RestoredFiles.RestoreAsync(
-                restic,
+                await repositories.OpenAsync(snapshot),
                 snapshot,
                 path,
                 files,

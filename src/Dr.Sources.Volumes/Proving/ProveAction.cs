@@ -11,7 +11,7 @@ using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Proving;
 
-/// <summary>Checks the structure of the repository, reads a part of its data, and restores a sample of the point's files.</summary>
+/// <summary>Checks the structure of the repositories, reads a part of their data, and restores a sample of the point's files.</summary>
 internal sealed class ProveAction(VolumeTools tools, RestoreSource.FromPoint source, TimeProvider clock) : IStepAction
 {
     public string Name => VolumesSteps.Prove;
@@ -26,22 +26,40 @@ internal sealed class ProveAction(VolumeTools tools, RestoreSource.FromPoint sou
             return StepOutcome.With("the point has no volume", new VolumesObservation([], 0, 0), []);
         }
 
-        var restic = await LocalRestic.OpenAsync(tools, source, cancellationToken);
-        var rotation = new ProofRotation(clock.GetUtcNow().UtcTicks / TimeSpan.TicksPerDay);
-        var stored = await restic.Files.ListAsync(null, cancellationToken);
-        var part = rotation.PartOf(stored.Values.Sum());
-        if (await FindDamageAsync(restic, stored, part, cancellationToken) is { } damage)
+        var repositories = new PointRepositories(
+            tools,
+            source,
+            context.Plan.Inventory.RequiredVolumes.Cache,
+            cancellationToken
+        );
+        var rotation = new ProofRotation(
+            clock.GetUtcNow().UtcTicks / TimeSpan.TicksPerDay,
+            context.Plan.Inventory.RequiredVolumes.ReadLimit
+        );
+        var listing = await VolumesListing.ReadAsync(source.Reader.Store, source.Reader.Layout, cancellationToken);
+        var byRepository = snapshots.GroupBy(snapshot => snapshot.Repository).ToList();
+        var part = rotation.PartOf(byRepository.Sum(same => listing[same.Key].Sizes.Values.Sum()));
+        foreach (var same in byRepository)
         {
-            await RefusePrunedAsync(restic, stored.Keys, cancellationToken);
-            return StepOutcome.Of("damaged", damage);
+            context.Report($"checking {same.Key}");
+            var restic = await repositories.OpenAsync(same.First());
+            if (
+                await FindDamageAsync(restic, listing[same.Key].Sizes, [.. same], part, cancellationToken) is { } damage
+            )
+            {
+                await RefusePrunedAsync(restic, listing[same.Key].Sizes.Keys, cancellationToken);
+                return StepOutcome.Of("damaged", damage);
+            }
         }
 
         var (volumes, files) = (rotation.Volumes(snapshots).ToList(), new List<SnapshotFile>());
         foreach (var snapshot in volumes)
         {
-            var sample = rotation.Files(
-                await SnapshotListing.ReadAsync(restic, snapshot, [""], context.Folder, cancellationToken)
-            );
+            var restic = await repositories.OpenAsync(snapshot);
+            var candidates = SnapshotListing
+                .ReadAsync(restic, snapshot, [""], context.Folder, cancellationToken)
+                .Where((_, index) => rotation.IsCandidate(index, snapshot.Files));
+            var sample = rotation.Files(await candidates.ToListAsync(cancellationToken));
             await RestoreAsync(restic, snapshot, sample, Path.Combine(context.Folder, "sample"), cancellationToken);
             files.AddRange(sample);
         }
@@ -61,16 +79,16 @@ internal sealed class ProveAction(VolumeTools tools, RestoreSource.FromPoint sou
         );
     }
 
-    private async Task<Finding?> FindDamageAsync(
+    private static async Task<Finding?> FindDamageAsync(
         LocalRestic restic,
         Dictionary<ResticFile, long> stored,
+        List<VolumeSnapshot> snapshots,
         string part,
         CancellationToken cancellationToken
     )
     {
-        var needed = VolumesFacts
-            .Of(source.Point.Manifest)
-            .Snapshots.Select(snapshot => new ResticFile(ResticFile.Snapshots, snapshot.Snapshot))
+        var needed = snapshots
+            .Select(snapshot => new ResticFile(ResticFile.Snapshots, snapshot.Snapshot))
             .Prepend(ResticFile.Configuration);
         return needed.Except(stored.Keys).ToList() is [var missing, ..]
             ? ResticCheck.Damaged(restic.Files, $"{missing} is missing")

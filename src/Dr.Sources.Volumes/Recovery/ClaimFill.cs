@@ -202,7 +202,7 @@ internal sealed class ClaimFill
         NodeRestic node;
         try
         {
-            node = await nodes.OnAsync(pod.Node!);
+            node = await nodes.OnAsync(pod.Node!, Fill.Snapshot);
         }
         catch (HostException) when (Fill is { Mode: FillMode.RetainedStorage, Replaces: false })
         {

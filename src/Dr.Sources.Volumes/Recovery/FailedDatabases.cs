@@ -1,3 +1,5 @@
+using Dr.Catalogs;
+using Dr.Manifests;
 using Dr.Modules.Restores;
 using Dr.Proofs;
 using Dr.Sources.Volumes.Format;
@@ -24,7 +26,7 @@ internal static class FailedDatabases
         List<DatabaseStatus> failed;
         try
         {
-            failed = [.. (await catalog.ListAsync(cancellationToken)).DatabaseHistory().FailedIn(stored.Point.Id)];
+            failed = FailedIn(await catalog.ListAsync(cancellationToken), stored.Point);
         }
         catch (StoreException)
         {
@@ -39,12 +41,27 @@ internal static class FailedDatabases
         };
     }
 
+    // A snapshot that was captured after the point has the damage that a proof has found up to then.
+    private static List<DatabaseStatus> FailedIn(CatalogListing listing, RecoveryPoint point)
+    {
+        var history = listing.DatabaseHistory();
+        var snapshots = VolumesFacts.Of(point.Manifest).Snapshots;
+        var later =
+            from entry in listing.Points.TakeWhile(entry => entry.Point.Id > point.Id)
+            from database in history.FailedIn(entry.Point.Id)
+            from damaged in VolumesFacts.Of(entry.Point.Manifest).Snapshots
+            where database.Name.StartsWith($"{damaged.Name}:/", StringComparison.Ordinal)
+            where snapshots.Any(snapshot => snapshot.Name == damaged.Name && snapshot.CapturedAt >= damaged.CapturedAt)
+            select database;
+        return [.. history.FailedIn(point.Id), .. later];
+    }
+
     private static VolumeSnapshot Mark(VolumeSnapshot snapshot, List<DatabaseStatus> failed) =>
         failed.Find(database => database.Name.StartsWith($"{snapshot.Name}:/", StringComparison.Ordinal))
             is { } database
             ? snapshot with
             {
-                Inconsistency = $"the proof of this point found {database.Engine} at {database.Name} damaged",
+                Inconsistency = $"a proof found {database.Engine} at {database.Name} damaged",
                 LastConsistentPoint = database.LastPassed?.Point ?? snapshot.LastConsistentPoint,
             }
             : snapshot;

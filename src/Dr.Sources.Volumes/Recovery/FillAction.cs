@@ -25,7 +25,9 @@ internal sealed class FillAction(VolumeTools tools, RestoreSource.FromPoint sour
     {
         var (plan, volumes) = (context.Plan, context.Plan.RequiredVolumes);
         using var client = await api.ConnectAsync(cancellationToken);
-        var restic = await LocalRestic.OpenAsync(tools, source, cancellationToken);
+        var repositories = new PointRepositories(tools, source, null, cancellationToken);
+        // A password that cannot be opened must fail the step before a claim is changed.
+        await Task.WhenAll(volumes.Fills.Select(fill => repositories.OpenAsync(fill.Snapshot)));
         var fills = volumes
             .Fills.Where(fill =>
                 !volumes.IsRebuild || context.Facts<BlockedClaims>(VolumesSteps.Block).Claims.Contains(fill.Claim)
@@ -39,7 +41,7 @@ internal sealed class FillAction(VolumeTools tools, RestoreSource.FromPoint sour
         await EachAsync((claim, stop) => claim.PrepareAsync(stop));
 
         var cluster = await ClusterStorage.ReadAsync(client, needsNodes: true, cancellationToken);
-        var nodes = new FillNodes(tools, plan.Inventory, restic, cluster, cancellationToken);
+        var nodes = new FillNodes(tools, plan.Inventory, repositories, cluster, cancellationToken);
         var placement = await PlaceAsync(client, plan, cluster, nodes, cancellationToken);
         var chosen = placement.Choose();
         await EachAsync(

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Dr.Infrastructure.Hosts;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Restic;
 
@@ -11,12 +12,12 @@ namespace Dr.Sources.Volumes.Recovery;
 internal sealed class FillNodes(
     VolumeTools tools,
     Inventory inventory,
-    LocalRestic restic,
+    PointRepositories repositories,
     ClusterStorage cluster,
     CancellationToken cancellationToken
 )
 {
-    private readonly ConcurrentDictionary<string, Lazy<Task<NodeRestic>>> _nodes = new();
+    private readonly ConcurrentDictionary<string, Lazy<Task<(IHost Host, string Folder)>>> _nodes = new();
 
     /// <summary>Null for all nodes.</summary>
     public IReadOnlyList<string>? Allowed =>
@@ -25,31 +26,36 @@ internal sealed class FillNodes(
     public int Count => cluster.Nodes.Count;
 
     /// <exception cref="HostException">The node cannot be reached, or cannot run restic.</exception>
-    public Task<NodeRestic> OnAsync(string node) => _nodes.GetOrAdd(node, _ => new(() => PrepareAsync(node))).Value;
+    public async Task<NodeRestic> OnAsync(string node, VolumeSnapshot snapshot)
+    {
+        var (host, folder) = await OnAsync(node);
+        return new NodeRestic(host, folder, await repositories.OpenAsync(snapshot), tools.Random);
+    }
 
     /// <exception cref="HostException">No node has one.</exception>
     public async Task<string> FindImageAsync() =>
         inventory.RequiredVolumes.HelperImage
         ?? await PauseImage.FindAsync(cluster, Allowed, async node => (await OnAsync(node)).Host, cancellationToken);
 
-    private async Task<NodeRestic> PrepareAsync(string name)
+    private Task<(IHost Host, string Folder)> OnAsync(string node) =>
+        _nodes.GetOrAdd(node, _ => new(() => PrepareAsync(node))).Value;
+
+    private async Task<(IHost, string)> PrepareAsync(string name)
     {
         var login = inventory.RequiredVolumes.Login;
-        var node =
+        var (machine, folder) =
             inventory.Hosts.FirstOrDefault(host => host.Name == name) is { } entry
-                ? new NodeRestic(HostSet.Of(inventory, tools.Clock)[name], entry.Directory, restic, tools.Random)
+                ? (HostSet.Of(inventory, tools.Clock)[name], entry.Directory)
             : cluster.Nodes.ContainsKey(name)
-                ? new NodeRestic(
+                ? (
                     tools.Connect(name, await login!.FindAsync(name, cluster, tools.Connect, cancellationToken)),
-                    login.Directory,
-                    restic,
-                    tools.Random
+                    login.Directory
                 )
             : throw new HostException(
                 $"cannot log in to {name}: it has joined the cluster during this step",
                 "resume the run"
             );
-        await node.InstallAsync(cancellationToken);
-        return node;
+        await ResticInstallation.RunAsync(tools, machine, folder, cancellationToken);
+        return (machine, folder);
     }
 }

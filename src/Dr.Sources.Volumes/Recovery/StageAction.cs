@@ -21,22 +21,23 @@ internal sealed class StageAction(VolumeTools tools, HostSet hosts, RestoreSourc
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var (plan, entry) = (context.Plan, context.Plan.Inventory.Host(context.Step.Host!));
-        var node = new NodeRestic(
-            hosts[entry.Name],
-            entry.Directory,
-            await LocalRestic.OpenAsync(tools, source, cancellationToken),
-            tools.Random
-        );
+        var repositories = new PointRepositories(tools, source, null, cancellationToken);
         var (states, findings, installing) = (
             new Dictionary<string, string>(),
             new List<Finding>(),
-            node.InstallAsync(cancellationToken)
+            ResticInstallation.RunAsync(tools, hosts[entry.Name], entry.Directory, cancellationToken)
         );
         foreach (var target in plan.RequiredVolumes.Targets.Where(target => target.Host == entry.Name))
         {
             try
             {
                 await installing;
+                var node = new NodeRestic(
+                    hosts[entry.Name],
+                    entry.Directory,
+                    await repositories.OpenAsync(target.Snapshot),
+                    tools.Random
+                );
                 context.Report($"{target.Snapshot.Name}, {HumanText.Size(target.Snapshot.Bytes)}");
                 (states[target.Volume], var refused) = await new NodeVolume(
                     plan.Run,

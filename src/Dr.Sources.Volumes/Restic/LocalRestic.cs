@@ -1,14 +1,11 @@
-using System.Text;
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
-using Dr.Modules.Restores;
-using Dr.Modules.Sandboxes;
 using Dr.Sources.Volumes.Gateway;
 
 namespace Dr.Sources.Volumes.Restic;
 
-/// <summary>Runs restic on this machine, on one repository. It keeps no cache and leaves no file.</summary>
+/// <summary>Runs restic on this machine, on one repository. It leaves no file.</summary>
 internal sealed class LocalRestic(VolumeTools tools, string program, ResticFiles files, string password)
 {
     // Callers have deadlines of their own, and restic gives up on a request after 15 minutes.
@@ -22,23 +19,9 @@ internal sealed class LocalRestic(VolumeTools tools, string program, ResticFiles
 
     public string Program => program;
 
-    /// <inheritdoc cref="VolumeTools.ProgramFor"/>
-    public string? ProgramFor(string machine) =>
-        machine == ServerPrograms.Machine ? program : tools.ProgramFor(machine);
-
-    /// <summary>Opens the repository of a point that has snapshots.</summary>
-    /// <exception cref="DrException">restic is missing, or the password cannot be opened.</exception>
-    public static async Task<LocalRestic> OpenAsync(
-        VolumeTools tools,
-        RestoreSource.FromPoint source,
-        CancellationToken cancellationToken
-    ) =>
-        new(
-            tools,
-            (await tools.RequireAsync(cancellationToken)).Program,
-            new ResticFiles(source.Reader.Store, source.Reader.Layout),
-            await ResticPassword.OpenAsync(source, cancellationToken)
-        );
+    /// <summary>A folder in which several runs share restic's cache, and which the caller removes; null for a new one for each run.</summary>
+    /// <remarks>Without a cache, restic makes one request for each directory.</remarks>
+    public string? Cache { get; init; }
 
     /// <inheritdoc cref="ResticReader.OpenAsync"/>
     public async Task<ResticReader> ReaderAsync(CancellationToken cancellationToken) =>
@@ -51,15 +34,14 @@ internal sealed class LocalRestic(VolumeTools tools, string program, ResticFiles
         IReadOnlyList<string> arguments,
         Stream? output,
         CancellationToken cancellationToken
-    ) => RunAsync(GatewayRights.Read, ["--no-lock", .. arguments], "", output, cancellationToken);
+    ) => RunAsync(GatewayRights.Read, ["--no-lock", .. arguments], output, cancellationToken);
 
     /// <exception cref="DrException">The store failed.</exception>
     public Task<HostResult> WriteAsync(
         GatewayRights rights,
         IReadOnlyList<string> arguments,
-        string input,
         CancellationToken cancellationToken
-    ) => RunAsync(rights, arguments, input, null, cancellationToken);
+    ) => RunAsync(rights, arguments, null, cancellationToken);
 
     /// <param name="attempt">For the message: <c>list shop/data</c>.</param>
     public DrException Failure(string attempt, HostResult result) =>
@@ -72,7 +54,35 @@ internal sealed class LocalRestic(VolumeTools tools, string program, ResticFiles
     private async Task<HostResult> RunAsync(
         GatewayRights rights,
         IReadOnlyList<string> arguments,
-        string input,
+        Stream? output,
+        CancellationToken cancellationToken
+    )
+    {
+        // A backup only runs cat, and so needs no temporary space.
+        if (arguments is [_, "cat", ..])
+        {
+            return await RunProcessAsync(rights, ["--no-cache", .. arguments], output, cancellationToken);
+        }
+
+        var temporary = Cache is null ? Directory.CreateTempSubdirectory("dr-restic-") : null;
+        try
+        {
+            return await RunProcessAsync(
+                rights,
+                [$"--cache-dir={Cache ?? temporary!.FullName}", .. arguments],
+                output,
+                cancellationToken
+            );
+        }
+        finally
+        {
+            temporary?.Delete(recursive: true);
+        }
+    }
+
+    private async Task<HostResult> RunProcessAsync(
+        GatewayRights rights,
+        IReadOnlyList<string> arguments,
         Stream? output,
         CancellationToken cancellationToken
     )
@@ -88,11 +98,11 @@ internal sealed class LocalRestic(VolumeTools tools, string program, ResticFiles
         variables["RESTIC_PASSWORD"] = password;
         variables["RESTIC_REST_USERNAME"] = ResticGateway.User;
         variables["RESTIC_REST_PASSWORD"] = gateway.Token;
-        var child = new ChildProcess([program, "--no-cache", "--quiet", .. arguments], tools.Clock)
+        var child = new ChildProcess([program, "--quiet", .. arguments], tools.Clock)
         {
             Timeout = s_timeout,
             Variables = variables,
-            Input = new MemoryStream(Encoding.UTF8.GetBytes(input)),
+
             Output = output,
         };
         var result = await child.RunAsync(cancellationToken);

@@ -1,4 +1,4 @@
-using System.Security.Cryptography;
+using System.Text;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
 using Dr.Randomness;
@@ -15,7 +15,7 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
     private const int Ports = 10000;
     private const int PortAttempts = 3;
 
-    // A backup prints the names of databases and of changed files.
+    // restic prints an error for each file that it cannot read.
     private const int OutputLimit = 64 << 20;
 
     // The secrets arrive on stdin, which then stays open. It ends if Dr dies, which kills restic and lets the script finish.
@@ -32,6 +32,7 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
           RESTIC_REPOSITORY=$url RESTIC_PASSWORD=$password RESTIC_REST_USERNAME=$user RESTIC_REST_PASSWORD=$token TMPDIR=$work \
             "$folder/restic" --cache-dir "$work" --quiet "$@" 3<&- &
           child=$!
+          { echo 1000 >"/proc/$child/oom_score_adj"; } 2>/dev/null
           { read -r _ <&3; kill -KILL $child; } >/dev/null 2>&1 &
           watcher=$!
           wait $child; code=$?
@@ -41,62 +42,16 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
 
         """;
 
-    // A power cut leaves temporary files, which are encrypted.
-    private const string SurveyScript = """
-        for work in "$1"/restic.[0-9]*; do [ -d "/proc/${work##*.}" ] || rm -rf "$work"; done
-        uname -m
-        [ ! -x "$1/restic" ] || sha256sum <"$1/restic"
-        """;
-
-    private const string StartScript = """chmod 700 "$1/restic" && "$1/restic" version""";
-
     public IHost Host => host;
 
     public string Folder => folder;
 
     public ResticFiles Files => local.Files;
 
-    /// <summary>Sends restic for the node's CPU, unless the node has the same one.</summary>
-    /// <exception cref="HostException">The node cannot be reached, or cannot run it.</exception>
-    public async Task InstallAsync(CancellationToken cancellationToken)
-    {
-        var survey = await host.RequireAsync(
-            $"look for restic in {folder}",
-            HostCommand.Shell(SurveyScript, folder),
-            cancellationToken
-        );
-        var machine = survey.Split('\n')[0];
-        var path =
-            (
-                machine.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_')
-                    ? local.ProgramFor(machine)
-                    : null
-            )
-            ?? throw new HostException(
-                $"cannot run restic on {host.Name}: this machine has none for its CPU, {machine}",
-                $"put a static restic for that CPU on the PATH of this machine, named restic-{machine}"
-            );
-        await using var program = File.OpenRead(path);
-        var digest = Convert.ToHexStringLower(await SHA256.HashDataAsync(program, CancellationToken.None));
-        if (survey.Contains(digest, StringComparison.Ordinal))
-        {
-            return;
-        }
+    /// <summary>Takes the output of a script as it comes; null to return it at the end.</summary>
+    private Stream? Output { get; init; }
 
-        program.Position = 0;
-        await host.PutAsync($"{folder}/restic", program, cancellationToken);
-        if (
-            await host.RunAsync(HostCommand.Shell(StartScript, folder), cancellationToken) is
-            { Succeeded: false } result
-        )
-        {
-            await new HostFiles(host).RemoveAsync($"{folder}/restic", cancellationToken);
-            throw new HostException(
-                $"cannot run {folder}/restic on {host.Name}: {result.LastLine}",
-                $"check that {path} is static or the node has its C library, and that {folder} is not mounted noexec"
-            );
-        }
-    }
+    public NodeRestic With(Stream output) => new(host, folder, local, random) { Output = output };
 
     /// <summary>Runs a script in which <c>stock ARGUMENT…</c> calls restic, and <c>$work</c> is a private folder.</summary>
     /// <param name="grace">How long the script needs to finish after restic was killed.</param>
@@ -114,6 +69,7 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
     )
     {
         await using var gateway = new ResticGateway(local.Files, rights, random);
+        var input = $"{string.Join('\n', [local.Password, gateway.Token, .. lines])}\n";
         for (var attempt = 1; ; attempt++)
         {
             var port = HostSet.IsOverSsh(host) ? RandomPort() : gateway.Port;
@@ -122,7 +78,8 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
                 [folder, ResticGateway.UrlOf(port), ResticGateway.User, .. parameters]
             ) with
             {
-                Input = $"{string.Join('\n', [local.Password, gateway.Token, .. lines])}\n",
+                Input = input,
+                Pipes = Output is null ? null : (new MemoryStream(Encoding.UTF8.GetBytes(input)), Output),
                 OutputLimit = OutputLimit,
                 Forward = (port, gateway.Port),
                 Timeout = timeout,
@@ -146,7 +103,7 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
                 // That message has all arguments, including the commands of a hook.
                 throw new HostException(
                     $"restic on {host.Name} did not end within {HumanText.Duration(timeout)}",
-                    "check the node's disk and the speed of the store; for a backup, volumes.timeout in dr.yaml sets this time"
+                    "check the node's disk and the speed of the store; for a backup, volumes.timeout in dr.yaml sets this time, and the next one continues the copy"
                 );
             }
         }

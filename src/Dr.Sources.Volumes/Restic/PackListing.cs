@@ -7,25 +7,25 @@ namespace Dr.Sources.Volumes.Restic;
 /// <summary>Keeps a <see cref="PackList"/> beside each index.</summary>
 internal sealed class PackListing(LocalRestic restic, IObjectStore store)
 {
-    public async Task AddMissingAsync(CancellationToken cancellationToken)
+    /// <param name="listing">Of the folder of the indexes.</param>
+    public async Task AddMissingAsync(ResticListing listing, CancellationToken cancellationToken)
     {
-        var (lists, indexes) = await ListAsync(cancellationToken);
-        foreach (var index in indexes.Except(lists.Select(PackList.IndexOf)))
+        foreach (var index in listing.IndexesWithoutList)
         {
             var (file, content) = PackList.Create(index, await ReadIndexAsync(index, cancellationToken));
-            await new ResticWriter(store, restic.Files, null).PutAsync(
+            await new ResticWriter(store, restic.Files).PutAsync(
                 file,
                 new MemoryStream(content),
+                content.Length,
                 cancellationToken
             );
         }
     }
 
     /// <summary>Removes the lists whose index another tool has replaced. Call it only after restic has found the data of all snapshots.</summary>
-    public async Task RemoveObsoleteAsync(CancellationToken cancellationToken)
+    public async Task RemoveObsoleteAsync(ResticListing listing, CancellationToken cancellationToken)
     {
-        var (lists, indexes) = await ListAsync(cancellationToken);
-        foreach (var list in lists.ExceptBy(indexes, PackList.IndexOf))
+        foreach (var list in listing.ListsWithoutIndex)
         {
             await store.DeleteAsync(restic.Files.KeyOf(list), cancellationToken);
         }
@@ -47,12 +47,4 @@ internal sealed class PackListing(LocalRestic restic, IObjectStore store)
                     .GetString()!
             ).ToDictionary(ends => ends.Key, ends => ends.Max());
     }
-
-    private async Task<(IEnumerable<ResticFile> Lists, IEnumerable<ResticFile> Indexes)> ListAsync(
-        CancellationToken cancellationToken
-    ) =>
-        (
-            (await restic.Files.ListAsync(ResticFile.Packs, cancellationToken)).Keys,
-            (await restic.Files.ListAsync(ResticFile.Index, cancellationToken)).Keys
-        );
 }

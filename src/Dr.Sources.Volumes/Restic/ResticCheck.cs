@@ -20,7 +20,10 @@ internal static class ResticCheck
     {
         var before = await restic.Files.ListAsync(ResticFile.Index, cancellationToken);
         var result = await restic.ReadAsync(
-            part is null ? ["check"] : ["check", $"--read-data-subset={part}"],
+            // The cache is new, and the commands that follow can use it.
+            part is null
+                ? ["check", "--with-cache"]
+                : ["check", "--with-cache", $"--read-data-subset={part}"],
             null,
             cancellationToken
         );

@@ -23,6 +23,8 @@ internal sealed class ResticCipher(JsonNode masterKey, IRandomSource random)
         .. Convert.FromBase64String($"{masterKey["mac"]!["k"]}"),
     ];
 
+    public JsonNode MasterKey { get; } = masterKey;
+
     public byte[] Seal(byte[] plain)
     {
         var nonce = new byte[NonceSize];

@@ -4,11 +4,13 @@ using Dr.Errors;
 using Dr.Manifests;
 using Dr.Modules.Restores;
 using Dr.Modules.Sources;
+using Dr.Pipelines.Age;
+using Dr.Randomness;
 using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Restic;
 
-/// <summary>The password of a cluster's repository. It is derived from the signing key, and every point holds it sealed.</summary>
+/// <summary>The password of a cluster's repositories. It is derived from the signing key, and every point holds it sealed.</summary>
 internal static class ResticPassword
 {
     /// <exception cref="KeyException">This machine has no signing key.</exception>
@@ -18,6 +20,18 @@ internal static class ResticPassword
     /// <summary>Public, because the password is too long to guess.</summary>
     public static string IdOf(string password) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(password)))[..16];
+
+    /// <summary>See <see cref="NamespaceCapture.SealedPassword"/>.</summary>
+    public static string Seal(string password, IReadOnlyList<Recipient> recipients, IRandomSource random)
+    {
+        using var encrypted = new MemoryStream();
+        using (var plain = AgeStage.ForSealing(recipients, random).Seal(encrypted))
+        {
+            plain.Write(Encoding.ASCII.GetBytes(password));
+        }
+
+        return Convert.ToBase64String(encrypted.ToArray());
+    }
 
     public static async Task<string> OpenAsync(RestoreSource.FromPoint source, CancellationToken cancellationToken)
     {

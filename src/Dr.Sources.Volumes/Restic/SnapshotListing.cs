@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Dr.Infrastructure.FileSystem;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Volumes.Format;
@@ -9,12 +10,12 @@ internal static class SnapshotListing
 {
     /// <param name="below">Files or directories, relative to the volume. The empty path stands for all files.</param>
     /// <param name="scratch">A private folder for temporary files.</param>
-    public static async Task<List<SnapshotFile>> ReadAsync(
+    public static async IAsyncEnumerable<SnapshotFile> ReadAsync(
         LocalRestic restic,
         VolumeSnapshot snapshot,
         IEnumerable<string> below,
         string scratch,
-        CancellationToken cancellationToken
+        [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
         await using var output = new ScratchStream(scratch);
@@ -36,22 +37,18 @@ internal static class SnapshotListing
 
         output.Position = 0;
         using var lines = new StreamReader(output);
-        var files = new List<SnapshotFile>();
+
         while (await lines.ReadLineAsync(cancellationToken) is { } line)
         {
             if (ResticOutput.Parse(line) is { } node && node.TextAt("type") == "file")
             {
-                files.Add(
-                    new SnapshotFile(
-                        node.TextAt("path")![1..],
-                        (long?)node["size"] ?? 0,
-                        $"{node["mtime"]} {node["mode"]} {node["uid"]} {node["gid"]}"
-                    )
+                yield return new SnapshotFile(
+                    node.TextAt("path")![1..],
+                    (long?)node["size"] ?? 0,
+                    $"{node["mtime"]} {node["mode"]} {node["uid"]} {node["gid"]}"
                 );
             }
         }
-
-        return files;
     }
 }
 

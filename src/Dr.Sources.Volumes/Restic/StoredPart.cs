@@ -1,6 +1,5 @@
 using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Sources.Volumes.Gateway;
 
 namespace Dr.Sources.Volumes.Restic;
 
@@ -13,6 +12,7 @@ internal sealed record StoredPart(string Snapshot, long AddedBytes)
     private const string Script = """
         cd "$1" || exit 1; shift
         while IFS= read -r name <&3 && [ -n "$name" ]; do printf '%s\n' "$name"; done >"$work/names"
+        lower
         stock backup --json --no-scan --force --files-from-verbatim "$work/names" "$@"
         """;
 
@@ -21,19 +21,17 @@ internal sealed record StoredPart(string Snapshot, long AddedBytes)
     /// <param name="names">Entries of the directory, without line breaks. They are the root of the snapshot.</param>
     /// <exception cref="DrException">A file could not be read, or the node or the store failed.</exception>
     public static async Task<StoredPart> StoreAsync(
-        NodeRestic restic,
-        GatewayRights rights,
+        NodeBackup node,
+        string step,
         string directory,
         IReadOnlyList<string> names,
-        TimeSpan timeout,
         CancellationToken cancellationToken
     )
     {
-        var result = await restic.RunAsync(
-            rights,
+        var result = await node.RunAsync(
+            step,
             Script,
-            [directory, $"--host={restic.Host.Name}", $"--tag={Tag}"],
-            timeout,
+            [directory, $"--host={node.Restic.Host.Name}", $"--tag={Tag}", NodeBackup.Connections],
             s_cleanup,
             cancellationToken,
             [.. names, ""]
@@ -41,7 +39,7 @@ internal sealed record StoredPart(string Snapshot, long AddedBytes)
         return ResticOutput.IsComplete(result) && ResticOutput.Summary(result) is { } summary
             ? new StoredPart(summary.TextAt("snapshot_id")!, (long?)summary["data_added_packed"] ?? 0)
             : throw new SourceUnavailableException(
-                $"restic could not read its files on {restic.Host.Name}\n{ResticOutput.Reason(result)}",
+                $"restic could not read its files on {node.Restic.Host.Name}\n{ResticOutput.Reason(result)}",
                 "check that its pod is running, then run the backup again"
             );
     }

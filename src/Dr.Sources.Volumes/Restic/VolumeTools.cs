@@ -21,6 +21,9 @@ public sealed record VolumeTools(string? Path, TimeProvider Clock, IRandomSource
     /// <summary>The host of a node that is backed up, by its name.</summary>
     public Func<string, SshAccess, IHost> Connect { get; init; } = (name, access) => HostSet.Reach(name, access, Clock);
 
+    /// <summary>A copy that shows no progress for this long is stopped.</summary>
+    public TimeSpan StallTimeout { get; init; } = TimeSpan.FromHours(1);
+
     /// <summary>Null if restic is not installed.</summary>
     public string? Program => ProgramFor(ServerPrograms.Machine);
 

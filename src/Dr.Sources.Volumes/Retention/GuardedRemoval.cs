@@ -5,7 +5,7 @@ using Dr.Stores;
 
 namespace Dr.Sources.Volumes.Retention;
 
-/// <summary>Removes files of a repository under the cluster's lease. What Object Lock protects is left for a later prune.</summary>
+/// <summary>Removes files of a repository under its lease. What Object Lock protects is left for a later prune.</summary>
 internal sealed class GuardedRemoval(IObjectStore store, LocalRestic restic, Lease lease, TimeProvider clock)
 {
     private readonly HashSet<ResticFile> _lockedIndexes = [];
@@ -15,10 +15,10 @@ internal sealed class GuardedRemoval(IObjectStore store, LocalRestic restic, Lea
 
     /// <summary>Call it before restic prunes.</summary>
     /// <returns>Whether there are any.</returns>
-    public async Task<bool> FindLockedIndexesAsync(CancellationToken cancellationToken)
+    public async Task<bool> FindLockedIndexesAsync(ResticListing indexes, CancellationToken cancellationToken)
     {
-        _packLists.AddRange((await restic.Files.ListAsync(ResticFile.Packs, cancellationToken)).Keys);
-        foreach (var index in (await restic.Files.ListAsync(ResticFile.Index, cancellationToken)).Keys)
+        _packLists.AddRange(indexes.Of(ResticFile.Packs));
+        foreach (var index in indexes.Of(ResticFile.Index))
         {
             if (await IsLockedAsync(index, cancellationToken))
             {
@@ -55,7 +55,7 @@ internal sealed class GuardedRemoval(IObjectStore store, LocalRestic restic, Lea
     /// <summary>Removes the files that a prune has given up, as far as their locks have ended, and then their markers.</summary>
     public async Task RemoveUnusedAsync(CancellationToken cancellationToken)
     {
-        var unused = (await restic.Files.InUseAsync(cancellationToken)).Hidden;
+        var unused = (await restic.Files.ListFolderAsync(ResticFile.Index, cancellationToken)).Unused;
         foreach (var type in new[] { ResticFile.Index, ResticFile.Data })
         {
             foreach (

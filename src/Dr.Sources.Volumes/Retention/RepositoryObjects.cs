@@ -10,31 +10,16 @@ using Dr.Stores;
 
 namespace Dr.Sources.Volumes.Retention;
 
-/// <summary>The files of a repository, for checking and copying them. Each is named by its SHA-256, so no password is needed.</summary>
+/// <summary>The files of all repositories, and the captures, for checking and copying them. Each is named by its SHA-256, so no password is needed.</summary>
 internal sealed class RepositoryObjects : ISharedObjects
 {
-    // The reverse of the order in which restic writes, so that a running backup adds no file whose data is not listed.
-    private static readonly string[] s_listingOrder =
-    [
-        ResticFile.Snapshots,
-        ResticFile.Packs,
-        ResticFile.Index,
-        ResticFile.Data,
-        ResticFile.Keys,
-    ];
-
     // By repository: a hash of its listing when it was last found complete. The service asks every few minutes.
     private readonly ConcurrentDictionary<string, long> _complete = new();
 
+    // By repository: the digest of its configuration, which is valid while the store lists the same object.
+    private readonly ConcurrentDictionary<string, (ObjectEntry Entry, Digest Digest)> _configurations = new();
+
     public string Source => VolumesFacts.Source;
-
-    public static IEnumerable<ResticFile> SnapshotsOf(RecoveryPoint point) => SnapshotsOf(point.Manifest);
-
-    private static IEnumerable<ResticFile> SnapshotsOf(Manifest manifest) =>
-        VolumesFacts
-            .Of(manifest)
-            .AllSnapshots()
-            .Select(snapshot => new ResticFile(ResticFile.Snapshots, snapshot.Snapshot));
 
     public async Task<IReadOnlyList<SharedObject>> ListAsync(
         IObjectReader store,
@@ -42,48 +27,63 @@ internal sealed class RepositoryObjects : ISharedObjects
         CancellationToken cancellationToken
     )
     {
-        var files = new ResticFiles(store, layout);
-        if (await files.FindSizeAsync(ResticFile.Configuration, cancellationToken) is not { } size)
-        {
-            return [];
-        }
-
+        // restic writes packs, then indexes, then snapshots. Each kind is taken from a later listing than the files that refer to it.
+        var first = await VolumesListing.ReadAsync(store, layout, cancellationToken);
+        var second =
+            first.Repositories.Count == 0 ? first : await VolumesListing.ReadAsync(store, layout, cancellationToken);
         var objects = new List<SharedObject>();
-        foreach (var type in s_listingOrder)
+        foreach (var earlier in first.Repositories)
         {
-            objects.AddRange(
-                (await files.ListAsync(type, cancellationToken)).Keys.Select(file => new SharedObject(
-                    files.KeyOf(file),
-                    file.Digest
-                ))
+            var (files, later) = (earlier.Files, second[earlier.Files.Repository]);
+            var hasNewIndex = later.Of(ResticFile.Index).Except(earlier.Of(ResticFile.Index)).Any();
+            var packs = hasNewIndex
+                ? (await files.ListAsync(ResticFile.Data, cancellationToken)).Keys
+                : later.Of(ResticFile.Data);
+            ResticFile[] ordered =
+            [
+                .. later.Of(ResticFile.Keys),
+                .. packs,
+                .. later.Of(ResticFile.Index),
+                .. earlier.Of(ResticFile.Packs),
+                .. earlier.Of(ResticFile.Snapshots),
+            ];
+            // The configuration comes first: if the other store has another repository, it differs, and nothing is mixed into that.
+            objects.Add(
+                new SharedObject(
+                    earlier.Configuration!.Key,
+                    await DigestOfConfigurationAsync(earlier, cancellationToken)
+                )
             );
+            objects.AddRange(ordered.Select(file => new SharedObject(files.KeyOf(file), file.Digest)));
         }
 
-        // It comes first in the result: if the other store has another repository, it differs, and nothing is mixed into that.
-        await using var configuration = await files.OpenAsync(ResticFile.Configuration, 0, size, cancellationToken);
-        var digest = Digest.FromHash(await SHA256.HashDataAsync(configuration, cancellationToken));
-        objects.Add(new SharedObject(files.KeyOf(ResticFile.Configuration), digest));
-        objects.Reverse();
-        return objects;
+        // Their keys sort before those of the repositories, so they were listed before their snapshots.
+        return
+        [
+            .. objects,
+            .. first.Captures.Select(capture => new SharedObject(capture.KeyIn(layout), capture.Digest)),
+        ];
     }
 
     public async Task<IReadOnlyList<ObjectKey>> ListInUseAsync(
         IObjectReader store,
         StoreLayout layout,
         CancellationToken cancellationToken
-    )
-    {
-        var files = await new ResticFiles(store, layout).InUseAsync(cancellationToken);
-        return
+    ) =>
         [
-            .. (await files.ListAsync(null, cancellationToken))
-                .Keys.Where(file => file.Type != ResticFile.Snapshots)
-                .Select(files.KeyOf),
+            .. from listing in (await VolumesListing.ReadAsync(store, layout, cancellationToken)).Repositories
+            from file in listing.InUse
+            where file.Type != ResticFile.Snapshots
+            select listing.Files.KeyOf(file),
         ];
-    }
 
     public IEnumerable<ObjectKey> KeysOf(StoreLayout layout, Manifest manifest) =>
-        SnapshotsOf(manifest).Select(file => ObjectKey.Parse($"{layout.SharedPrefix(Source)}{file}"));
+        VolumesFacts
+            .Of(manifest)
+            .AllSnapshots()
+            .Select(snapshot =>
+                ObjectKey.Parse($"{layout.Root}{snapshot.Repository}/{ResticFile.Snapshots}/{snapshot.Snapshot}")
+            );
 
     public async Task<IReadOnlyList<ObjectKey>> ReferencesAsync(
         IObjectReader store,
@@ -92,7 +92,8 @@ internal sealed class RepositoryObjects : ISharedObjects
         CancellationToken cancellationToken
     )
     {
-        var (files, references) = (new ResticFiles(store, layout), new List<ResticFile>());
+        var files = new ResticFiles(store, layout, RepositoryPath.Containing($"{key}"[layout.Root.Length..]));
+        var references = new List<ResticFile>();
         if (files.FileOf(key) is { Type: ResticFile.Packs } own)
         {
             references.Add(PackList.IndexOf(own));
@@ -113,7 +114,7 @@ internal sealed class RepositoryObjects : ISharedObjects
         return [.. references.Select(files.KeyOf)];
     }
 
-    /// <remarks>Only the password shows which snapshots need a pack, so a lost pack counts against every point that has one.</remarks>
+    /// <remarks>Only the password shows which snapshots need a pack, so a lost pack counts against every point that uses its repository.</remarks>
     public async Task<SharedStatus> FindMissingAsync(
         IObjectReader store,
         StoreLayout layout,
@@ -121,35 +122,65 @@ internal sealed class RepositoryObjects : ISharedObjects
         CancellationToken cancellationToken
     )
     {
-        var (files, missing) = (new ResticFiles(store, layout), new Dictionary<RecoveryPointId, Finding>());
+        var missing = new Dictionary<RecoveryPointId, Finding>();
         var users = points.Where(point => point.HasSharedData && point.Sources.Contains(Source)).ToList();
         if (users.Count == 0)
         {
             return new SharedStatus(0, missing);
         }
-        var stored = await files.ListAsync(null, cancellationToken);
-        var loss = await FindLossAsync(files, stored, cancellationToken);
+
+        var listing = await VolumesListing.ReadAsync(store, layout, cancellationToken);
+        var losses = new Dictionary<string, string?>();
         foreach (var point in users)
         {
-            if (
-                (
-                    loss
-                    ?? SnapshotsOf(point)
-                        .Where(file => stored.GetValueOrDefault(file) == 0)
-                        .Select(file => $"{file} is missing")
-                        .FirstOrDefault()
-                ) is
-                { } detail
+            foreach (
+                var snapshots in VolumesFacts.Of(point.Manifest).AllSnapshots().GroupBy(snapshot => snapshot.Repository)
             )
             {
-                missing[point.Id] = ResticCheck.Damaged(files, detail);
+                var stored = listing[snapshots.Key];
+                if (!losses.TryGetValue(snapshots.Key, out var loss))
+                {
+                    loss = losses[snapshots.Key] = await FindLossAsync(stored.Files, stored.Sizes, cancellationToken);
+                }
+
+                if ((loss ?? stored.FindMissing(snapshots)) is { } detail)
+                {
+                    missing.TryAdd(point.Id, ResticCheck.Damaged(stored.Files, detail));
+                }
             }
         }
-        return new SharedStatus(stored.Values.Sum(), missing)
+
+        return new SharedStatus(listing.Repositories.Sum(stored => stored.Sizes.Values.Sum()), missing)
         {
-            Archived = await ArchivedObjects.FindAsync(store, [.. files.InArchiveClass], cancellationToken),
-            IsUnattributed = loss?.StartsWith($"{ResticFile.Data}/", StringComparison.Ordinal) == true,
+            Archived = await ArchivedObjects.FindAsync(
+                store,
+                [.. losses.Keys.SelectMany(repository => listing[repository].InArchiveClass)],
+                cancellationToken
+            ),
+            IsUnattributed = losses.Values.Any(loss =>
+                loss?.StartsWith($"{ResticFile.Data}/", StringComparison.Ordinal) == true
+            ),
         };
+    }
+
+    private async Task<Digest> DigestOfConfigurationAsync(ResticListing listing, CancellationToken cancellationToken)
+    {
+        if (
+            !_configurations.TryGetValue(listing.Files.Description, out var known)
+            || known.Entry != listing.Configuration
+        )
+        {
+            await using var content = await listing.Files.OpenAsync(
+                ResticFile.Configuration,
+                0,
+                null,
+                cancellationToken
+            );
+            known = (listing.Configuration!, Digest.FromHash(await SHA256.HashDataAsync(content, cancellationToken)));
+            _configurations[listing.Files.Description] = known;
+        }
+
+        return known.Digest;
     }
 
     private async Task<string?> FindLossAsync(

@@ -1,30 +1,249 @@
+using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Leases;
 using Dr.Manifests;
 using Dr.Modules.Sources;
+using Dr.Proofs;
 using Dr.Retention;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;
 using Dr.Sources.Volumes.Restic;
+using Dr.Stores;
 
 namespace Dr.Sources.Volumes.Retention;
 
-/// <summary>Forgets the snapshots that no point in a store names, and removes the data that only they used.</summary>
+/// <summary>Removes the expired captures of a store, and prunes each repository that has something to remove.</summary>
 internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage) : ISharedData
 {
-    private readonly ResticFiles _files = new(storage.Store, storage.Layout);
+    private const string Purpose = "prune of volume data";
 
-    public async Task<IReadOnlyList<Finding>> PruneAsync(Lease lease, CancellationToken cancellationToken)
+    private readonly WorkMarkers _markers = new(storage, tools.Random);
+    private readonly NamedSnapshots _named = new(storage);
+    private HashSet<Digest>? _inPrimary;
+
+    private Catalog Catalog => field ??= storage.Catalog();
+
+    public async Task<IReadOnlyList<PointReference>> FindBasesAsync(
+        RetentionPolicy policy,
+        Catalog catalog,
+        CancellationToken cancellationToken
+    )
     {
-        try
+        var captures = await CaptureLog.Of(storage).ListAsync(null, cancellationToken);
+        if (!captures.SelectMany(same => same).Any(entry => entry.Kind is CaptureKind.Scheduled or CaptureKind.Manual))
         {
-            if (await _files.FindSizeAsync(ResticFile.Configuration, cancellationToken) is not null)
+            return [];
+        }
+
+        var usable = (await catalog.ListAsync(cancellationToken)).Points.Where(entry =>
+            entry.OwnState != PointState.Suspect
+        );
+        return CaptureRetention.Bases(
+            captures,
+            [.. usable.Select(entry => entry.Point)],
+            policy,
+            storage.Clock.GetUtcNow()
+        );
+    }
+
+    public Task<IReadOnlyList<Finding>> ExpireAsync(
+        RetentionPolicy policy,
+        Lease lease,
+        CancellationToken cancellationToken
+    ) =>
+        TryAsync(async () =>
+        {
+            if (await FindExpiredAsync(policy, cancellationToken) is [_, ..] expired)
             {
-                await RunAsync(lease, cancellationToken);
+                // A prune that is removing data relies on the captures that it has not read yet.
+                await using var shared = await storage.Leases.ForSharedData().AcquireAsync(Purpose, cancellationToken);
+                await RemoveAsync(expired, lease, cancellationToken);
             }
 
             return [];
+        });
+
+    public Task<IReadOnlyList<Finding>> PruneAsync(CancellationToken cancellationToken) =>
+        TryAsync(() => PruneAllAsync(cancellationToken));
+
+    private async Task<List<CaptureEntry>> FindExpiredAsync(RetentionPolicy policy, CancellationToken cancellationToken)
+    {
+        var captures = await CaptureLog.Of(storage).ListAsync(null, cancellationToken);
+        var points = captures.Count == 0 ? [] : await NamedSnapshots.ReadPointsAsync(Catalog, cancellationToken);
+        var expired = CaptureRetention.Expired(captures, points, policy, storage.Clock.GetUtcNow());
+        var inPrimary = expired.Count == 0 ? [] : await InPrimaryAsync(cancellationToken);
+        return expired.FindAll(entry => !inPrimary.Contains(entry.Digest));
+    }
+
+    /// <param name="expired">Oldest first, which is the order in which their locks end.</param>
+    private async Task RemoveAsync(List<CaptureEntry> expired, Lease lease, CancellationToken cancellationToken)
+    {
+        foreach (var keys in expired.Select(entry => entry.KeyIn(storage.Layout)).Chunk(IBatchDeletion.MaxKeys))
+        {
+            await lease.RefuseLostAsync(cancellationToken);
+            var hasLocked = await IsLockedAsync(keys[^1]);
+            if (
+                !hasLocked
+                && storage.Store is IBatchDeletion batches
+                && await batches.TryDeleteAsync(keys, cancellationToken)
+            )
+            {
+                continue;
+            }
+
+            foreach (var key in keys)
+            {
+                if (hasLocked && await IsLockedAsync(key))
+                {
+                    return;
+                }
+
+                await storage.Store.DeleteAsync(key, cancellationToken);
+            }
+        }
+
+        async Task<bool> IsLockedAsync(ObjectKey key) =>
+            storage.Store is IGuardedObjects guarded
+            && (await guarded.FindGuardAsync(key, cancellationToken)).LockedUntil > tools.Clock.GetUtcNow();
+    }
+
+    private async Task<IReadOnlyList<Finding>> PruneAllAsync(CancellationToken cancellationToken)
+    {
+        if (
+            !await storage
+                .Store.ListAsync(storage.Layout.SharedPrefix(VolumesFacts.Source), cancellationToken)
+                .AnyAsync(cancellationToken)
+        )
+        {
+            return [];
+        }
+
+        // A later point takes its snapshots from these points or from a capture, and no capture is removed under this lease.
+        await using var shared = await storage.Leases.ForSharedData().AcquireAsync(Purpose, cancellationToken);
+        var points = await NamedSnapshots.ReadPointsAsync(Catalog, cancellationToken);
+        // Until a first backup has finished, the next attempt reuses what is there.
+        if (points.Count == 0)
+        {
+            return [];
+        }
+
+        _named.Add(points);
+        await _named.AddCapturesAsync(cancellationToken);
+        var marked = (await _markers.ListAsync(null, cancellationToken))
+            .Select(marker => marker.Repository)
+            .ToHashSet();
+        var findings = new List<Finding>();
+        foreach (
+            var listing in (
+                await VolumesListing.ReadAsync(storage.Store, storage.Layout, cancellationToken)
+            ).Repositories
+        )
+        {
+            var isMarked = marked.Contains(RepositoryPath.NameOf(listing.Files.Repository));
+            findings.AddRange(await TryAsync(() => PruneAsync(listing, isMarked, shared, cancellationToken)));
+        }
+
+        await _markers.RemoveEndedAsync(cancellationToken);
+        return findings;
+    }
+
+    private async Task<IReadOnlyList<Finding>> PruneAsync(
+        ResticListing listing,
+        bool isMarked,
+        Lease shared,
+        CancellationToken cancellationToken
+    )
+    {
+        var repository = listing.Files.Repository;
+        _named.RequireAllIn(listing);
+        var inPrimary = await InPrimaryAsync(cancellationToken);
+        var isTidy = listing.Unused.Count == 0 && !listing.ListsWithoutIndex.Concat(listing.IndexesWithoutList).Any();
+        if (!isMarked && isTidy && Unwanted().Count == 0)
+        {
+            return [];
+        }
+
+        try
+        {
+            await using var lease = await new RepositoryLeases(storage).ForPruneAsync(repository, cancellationToken);
+            var markers = await _markers.ListAsync(repository, cancellationToken);
+            if (markers.Find(_markers.IsUnfinishedUpload) is { } upload)
+            {
+                return
+                [
+                    Postponed(repository, $"the next backup of namespace {upload.Owner} continues an interrupted copy"),
+                ];
+            }
+
+            await _named.AddCapturesAsync(cancellationToken);
+            await shared.RefuseLostAsync(cancellationToken);
+            var restic = new LocalRestic(
+                tools,
+                (await tools.RequireAsync(cancellationToken)).Program,
+                listing.Files,
+                await FindPasswordAsync(listing.Files, cancellationToken)
+            );
+            // Once the snapshots are gone, only a marker shows that an interrupted prune has left their data.
+            markers =
+                markers.Count > 0
+                    ? markers
+                    : [await _markers.BeginAsync(repository, WorkMarkers.Prune, cancellationToken)];
+            var isDone = await new RepositoryPrune(tools, storage, restic, lease).RunAsync(
+                Unwanted(),
+                cancellationToken
+            );
+            await _markers.EndAsync(isDone ? markers : [], cancellationToken);
+            return [];
+        }
+        catch (LeaseHeldException held)
+        {
+            return [Postponed(repository, held.Message)];
+        }
+
+        List<ResticFile> Unwanted() =>
+            [.. _named.UnnamedIn(listing).Where(snapshot => !inPrimary.Contains(snapshot.Digest))];
+    }
+
+    // What the primary still has would be copied here again.
+    private async Task<HashSet<Digest>> InPrimaryAsync(CancellationToken cancellationToken) =>
+        _inPrimary ??= [
+            .. (await storage.ListPrimaryAsync(new RepositoryObjects(), cancellationToken)).Select(stored =>
+                stored.Digest
+            ),
+        ];
+
+    // A machine that only prunes has no signing key, and one that only takes backups has no identity.
+    private async Task<string> FindPasswordAsync(ResticFiles files, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ResticPassword.FindAsync(storage, _named.PointsFor(files.Repository), cancellationToken)
+                ?? ResticPassword.Derive(storage);
+        }
+        catch (KeyException exception)
+        {
+            throw new KeyException(
+                $"cannot open {files.Description}: this machine has neither the signing key nor an identity of the points",
+                "add an identity under identities in dr.yaml",
+                exception
+            );
+        }
+    }
+
+    private Finding Postponed(string repository, string why) =>
+        new(
+            Severity.Notice,
+            Codes.Volumes.NotPruned,
+            $"{storage.Layout.Cluster}",
+            $"{repository} is left to a later prune: {why}"
+        );
+
+    private async Task<IReadOnlyList<Finding>> TryAsync(Func<Task<IReadOnlyList<Finding>>> work)
+    {
+        try
+        {
+            return await work();
         }
         catch (DrException exception) when (exception is not LeaseHeldException)
         {
@@ -38,118 +257,6 @@ internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage) 
                     exception.Hint
                 ),
             ];
-        }
-    }
-
-    private async Task RunAsync(Lease lease, CancellationToken cancellationToken)
-    {
-        // Listed before the points, so that the snapshot of a point that is committed meanwhile is not taken for a leftover.
-        var snapshots = await _files.ListAsync(ResticFile.Snapshots, cancellationToken);
-        var points = await ReadPointsAsync(cancellationToken);
-        // Until a first backup has finished, the next attempt reuses what is there.
-        if (points.Count == 0)
-        {
-            return;
-        }
-
-        var named = points.SelectMany(RepositoryObjects.SnapshotsOf).ToHashSet();
-        // The snapshots of a repository that was lost and replaced cannot be recovered.
-        var replacedAt = points.Max(point => VolumesFacts.Of(point.Manifest).ReplacedAt);
-        var expected = points
-            .Where(point => !(point.CompletedAt < replacedAt))
-            .SelectMany(RepositoryObjects.SnapshotsOf);
-        // An interrupted copy of the store may lack a snapshot file, and still hold the only copy of its data.
-        if (expected.Except(snapshots.Keys).ToList() is [var missing, ..])
-        {
-            throw new IntegrityException(
-                $"a point names {missing}, which is not in {_files.Description}",
-                "put that file back from a copy of the store; otherwise pruning continues when the point has expired"
-            );
-        }
-
-        var restic = new LocalRestic(
-            tools,
-            (await tools.RequireAsync(cancellationToken)).Program,
-            _files,
-            await FindPasswordAsync(points, cancellationToken)
-        );
-        var removal = new GuardedRemoval(storage.Store, restic, lease, tools.Clock);
-        // What the primary still has would be copied here again.
-        var inPrimary = (await storage.ListPrimaryAsync(new RepositoryObjects(), cancellationToken))
-            .Select(stored => stored.Digest)
-            .ToHashSet();
-        foreach (var snapshot in snapshots.Keys.Except(named).Where(stored => !inPrimary.Contains(stored.Digest)))
-        {
-            await removal.RemoveAsync(snapshot, cancellationToken);
-        }
-
-        await RemoveDataAsync(restic, removal, cancellationToken);
-    }
-
-    private async Task RemoveDataAsync(LocalRestic all, GuardedRemoval removal, CancellationToken cancellationToken)
-    {
-        var restic = new LocalRestic(tools, all.Program, await _files.InUseAsync(cancellationToken), all.Password);
-        var isLocked = await removal.FindLockedIndexesAsync(cancellationToken);
-
-        // A copy marks nothing: its new points come from the primary, and need whatever is in use there.
-        var marks = restic.Files.Hidden.Count > 0 || (isLocked && !storage.IsCopy);
-        var rights = new GatewayRights(
-            new ResticWriter(storage.Store, _files, storage.BandwidthLimiter),
-            [ResticFile.Data, ResticFile.Index]
-        )
-        {
-            DeleteAsync = marks ? removal.MarkUnusedAsync : removal.RemoveAsync,
-        };
-
-        // Repacking would write new locked packs while the old ones cannot be removed.
-        string[] repacking = isLocked ? ["--max-repack-size=0"] : [];
-        if (
-            await restic.WriteAsync(rights, ["prune", .. repacking], "", cancellationToken) is
-            { Succeeded: false } result
-        )
-        {
-            throw restic.Failure("remove unused data", result);
-        }
-
-        var lists = new PackListing(restic, storage.Store);
-        await lists.AddMissingAsync(cancellationToken);
-        await lists.RemoveObsoleteAsync(cancellationToken);
-        if (marks)
-        {
-            await removal.RemoveUnusedAsync(cancellationToken);
-        }
-    }
-
-    private async Task<List<RecoveryPoint>> ReadPointsAsync(CancellationToken cancellationToken)
-    {
-        var listing = await storage.Catalog().ListAsync(cancellationToken);
-        var points = listing.Points.Select(entry => entry.Point).ToList();
-        return listing.Ids.Concat(listing.Refused).Except(points.Select(point => point.Id)).ToList() is [var unread, ..]
-            ? throw new DrException(
-                ErrorCode.Failed,
-                $"the manifest of {unread} cannot be read, so its snapshots are unknown",
-                "run `dr-restore list` to see the cause, and fix it"
-            )
-            : points;
-    }
-
-    // A machine that only prunes has no signing key, and one that only takes backups has no identity.
-    private async Task<string> FindPasswordAsync(
-        IReadOnlyList<RecoveryPoint> points,
-        CancellationToken cancellationToken
-    )
-    {
-        try
-        {
-            return await ResticPassword.FindAsync(storage, points, cancellationToken) ?? ResticPassword.Derive(storage);
-        }
-        catch (KeyException exception)
-        {
-            throw new KeyException(
-                $"cannot open {_files.Description}: this machine has neither the signing key nor an identity of the points",
-                "add an identity under identities in dr.yaml",
-                exception
-            );
         }
     }
 }

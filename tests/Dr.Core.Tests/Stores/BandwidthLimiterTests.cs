@@ -1,5 +1,6 @@
 using Dr.Stores;
 using Dr.Testing;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Dr.Core.Tests.Stores;
 
@@ -20,6 +21,25 @@ public sealed class BandwidthLimiterTests
 
         // one second for 4 MiB, less the 100 ms that a stream may run ahead
         Assert.InRange((clock.GetUtcNow() - start).TotalSeconds, 0.89, 0.91);
+    }
+
+    [Fact]
+    public async Task A_point_does_not_wait_for_shared_data_and_both_directions_are_limited()
+    {
+        var limits = new StoreLimits(1 << 20, new FakeTimeProvider());
+        var (pack, segment) = (ObjectKey.Parse("a/volumes/data/00/00"), ObjectKey.Parse("a/segments/1.seg"));
+        var buffer = new byte[1 << 20];
+
+        var upload = limits.Upload(pack, new MemoryStream(buffer)).ReadAsync(buffer).AsTask();
+        var download = limits.Download(pack, new MemoryStream(buffer)).ReadAsync(buffer).AsTask();
+        var small = limits.Upload(segment, new MemoryStream(new byte[1000])).ReadAsync(buffer).AsTask();
+        var large = limits.Upload(segment, new MemoryStream(buffer)).ReadAsync(buffer).AsTask();
+
+        Assert.Equal(
+            (false, false, true, false),
+            (upload.IsCompleted, download.IsCompleted, small.IsCompleted, large.IsCompleted)
+        );
+        Assert.Equal(1000, await small);
     }
 
     [Fact]

@@ -109,6 +109,7 @@ internal sealed class ManualInstallation(KubeadmSite site, PackagedMachine machi
         var guide = Reader.Open("back-up-volumes");
         await machine.ConfigureAsync(guide.Block("types: all"));
         await machine.ConfigureAsync(guide.Block("exclude:"));
+        await machine.ConfigureAsync(guide.Block("@hourly"));
         await guide.RunUntilAsync("reader.yaml");
         await guide.RunUntilAsync("--accept");
         await machine.AddToUnitAsync(guide.Block("LoadCredential"));

@@ -45,6 +45,6 @@ internal sealed class LineProgress(TextWriter writer, TimeProvider clock) : Prog
     // One event is one line, even if a server's message has line breaks.
     private static string Text(RunEvent value) =>
         value is { Kind: RunEventKind.Progressed, Text.Length: 0, Done: { } done }
-            ? HumanText.Size(done) + (value.Total is { } total ? $" of {HumanText.Size(total)}" : "")
+            ? HumanText.Transfer(done, value.Total, value.BytesPerSecond)
             : value.Text.ReplaceLineEndings(" ");
 }

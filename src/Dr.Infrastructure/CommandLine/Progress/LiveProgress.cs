@@ -114,6 +114,7 @@ internal sealed class LiveProgress : ProgressView
         }
 
         step.Advance(value.Done, value.Total);
+        step.BytesPerSecond = value.BytesPerSecond;
     }
 
     private void End(RunEvent value)

@@ -17,6 +17,9 @@ internal sealed class LiveStep(ProgressTask task, string title, long? total, lon
     /// <summary>Bytes; 0 if unknown.</summary>
     public long Total { get; private set; } = total ?? 0;
 
+    /// <summary>Null if the step does not measure it.</summary>
+    public long? BytesPerSecond { get; set; }
+
     public void Advance(long? done, long? total)
     {
         (Done, Total) = (done ?? Done, total ?? Total);

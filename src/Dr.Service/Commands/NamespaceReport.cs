@@ -1,0 +1,113 @@
+using System.Runtime.ExceptionServices;
+using Dr.Errors;
+using Dr.Findings;
+using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.Wording;
+using Dr.Modules.Sources;
+using Dr.Segments;
+using Dr.Service.Backups;
+using Dr.Sources.Volumes.Capture;
+using Dr.Sources.Volumes.Format;
+using Spectre.Console;
+
+namespace Dr.Service.Commands;
+
+/// <summary>The result of <c>backup --namespace</c>.</summary>
+/// <param name="At">The time for <c>--at</c>.</param>
+internal sealed record NamespaceReport(
+    ClusterName Cluster,
+    IReadOnlyList<string> Namespaces,
+    DateTimeOffset At,
+    IReadOnlyList<VolumeSnapshot> Snapshots,
+    IReadOnlyList<Finding> Findings
+)
+{
+    public static async Task<ErrorCode?> RunAsync(
+        Invocation invocation,
+        BackupComposition composition,
+        string[] spaces,
+        string[] accepted,
+        CancellationToken cancellationToken
+    )
+    {
+        if (
+            accepted.FirstOrDefault(name =>
+                !spaces.Any(space => name.StartsWith($"{VolumesFacts.Source}:{space}/", StringComparison.Ordinal))
+            ) is
+            { } other
+        )
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                $"--accept {other} is not a volume of {string.Join(" or ", spaces)}",
+                "run the backup without --namespace"
+            );
+        }
+
+        var report = await invocation.WithProgressAsync(async progress =>
+        {
+            var (context, _) = await composition.ReadContextAsync(progress, cancellationToken);
+            return Of(context, await new ManualCaptures(context).RunAsync(spaces, cancellationToken));
+        });
+        invocation.Write(report, report.Show);
+        if (report.Findings.Any(finding => finding.IsDamage))
+        {
+            return ErrorCode.Damaged;
+        }
+
+        return report.Findings.Any(finding => finding.IsDegrading) ? ErrorCode.Degraded : null;
+    }
+
+    private static NamespaceReport Of(SourceContext context, IReadOnlyList<NamespaceCapture> captures)
+    {
+        if (captures.All(capture => capture.Failure is not null))
+        {
+            ExceptionDispatchInfo.Throw(captures[0].Failure!);
+        }
+
+        var findings = captures.SelectMany(capture => capture.AllFindings()).ToList();
+        if (!context.Recent.Any(point => point.Sources.Contains(VolumesFacts.Source)))
+        {
+            findings.Add(
+                new Finding(
+                    Severity.Warning,
+                    Codes.Protection.Partial,
+                    $"{context.Cluster}",
+                    "a restore starts from a point with volumes, and no recent point has them",
+                    $"run `dr-service backup {context.Cluster}` before you change anything"
+                )
+            );
+        }
+
+        return new(
+            context.Cluster,
+            [.. captures.Select(capture => capture.Namespace)],
+            captures.Max(capture => capture.CompletedAt),
+            [.. captures.SelectMany(capture => capture.Snapshots())],
+            findings
+        );
+    }
+
+    private void Show(IAnsiConsole console)
+    {
+        console.Facts([
+            ("cluster", $"{Cluster}"),
+            ("moment", RestoreMoment.Text(At)),
+            .. Snapshots.Select(snapshot => (snapshot.Name, Describe(snapshot))),
+        ]);
+        console.Findings(Findings);
+        console.WriteLine();
+        console.WriteLine("To return to these files, stop the pods that use them, and run:");
+        foreach (var space in Namespaces)
+        {
+            console.WriteLine(
+                $"  dr-restore restore namespace/{space} --at {RestoreMoment.Text(At)} --overwrite --cluster {Cluster}"
+            );
+        }
+    }
+
+    private static string Describe(VolumeSnapshot snapshot) =>
+        snapshot.IsStale
+            ? $"NOT STORED; its last snapshot is from {HumanText.Time(snapshot.CapturedAt)}"
+            : $"{HumanText.Count(snapshot.Files, "file")}, {HumanText.Size(snapshot.Bytes)}; {snapshot.DescribeConsistency()}";
+}

@@ -1,0 +1,113 @@
+using Dr.Errors;
+using Dr.Modules.Sources;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Gateway;
+using Dr.Sources.Volumes.Restic;
+using Dr.Stores;
+
+namespace Dr.Sources.Volumes.Capture;
+
+/// <summary>Captures one namespace and commits the result, also if it is a failure. Call it under the lease of the namespace.</summary>
+/// <param name="earlier">Its captures, newest first.</param>
+internal sealed class CaptureRun(
+    VolumeOptions options,
+    SourceContext context,
+    string space,
+    CaptureKind kind,
+    IReadOnlyList<CaptureEntry> earlier
+)
+{
+    private readonly SourceStorage _storage = context.RequiredStorage;
+    private readonly DateTimeOffset _startedAt = context.Clock.GetUtcNow();
+
+    /// <exception cref="DrException">Nothing was committed.</exception>
+    public async Task<NamespaceCapture> RunAsync(VolumeSite site, CancellationToken cancellationToken)
+    {
+        var last = earlier is [var newest, ..]
+            ? await CaptureLog.Of(_storage).FindAsync(newest, cancellationToken)
+            : null;
+        var survey = new VolumeSurvey(options, context, site, last is null ? [] : [last]);
+        survey.Wanted.RemoveAll(wanted => wanted.Volume.Namespace != space);
+        var copy = new NamespaceCopy(options, context, survey, space, last);
+        if (survey.Wanted.Count == 0)
+        {
+            return await CommitAsync(copy, [], null, cancellationToken);
+        }
+
+        try
+        {
+            await survey.ChooseNodesAsync(cancellationToken);
+            var restics = await CaptureRestic.FindAsync(options.Tools, context, cancellationToken);
+            var repository = await copy.OpenAsync(restics, cancellationToken);
+            await using var use = await new RepositoryLeases(_storage).ForUserAsync(
+                space,
+                repository,
+                cancellationToken
+            );
+            var results = await copy.RunAsync(restics, checksPacks: kind == CaptureKind.Manual, cancellationToken);
+            var capture = await CommitAsync(copy, results, FailureOf(results), cancellationToken);
+            await EndMarkersAsync(copy, cancellationToken);
+            return capture;
+        }
+        catch (DrException exception)
+            when (exception is not (LeaseHeldException or StoreException { IsTransient: true }))
+        {
+            return await CommitAsync(copy, copy.FailedWith(exception), exception, cancellationToken);
+        }
+    }
+
+    private static SourceUnavailableException? FailureOf(List<CopyResult> results) =>
+        results.TrueForAll(result => result.Snapshot is null && result.AfterFailure is null)
+        && results
+            .OrderBy(result => result.Name, StringComparer.Ordinal)
+            .FirstOrDefault(result => !result.IsUnused && !result.IsRemoved)
+            is { } failed
+            ? new($"no volume could be copied; {failed.Name}: {failed.Problem!.Message}", failed.Problem.Hint)
+            : null;
+
+    private async Task EndMarkersAsync(NamespaceCopy copy, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await new WorkMarkers(_storage, context.Random).EndAsync(copy.Finished, cancellationToken);
+        }
+        catch (StoreException)
+        {
+            // The capture is committed, and the next one ends them.
+        }
+    }
+
+    private async Task<NamespaceCapture> CommitAsync(
+        NamespaceCopy copy,
+        List<CopyResult> results,
+        DrException? failure,
+        CancellationToken cancellationToken
+    )
+    {
+        var password = ResticPassword.Derive(_storage);
+        var capture = new NamespaceCapture
+        {
+            Id = RecoveryPointId.New(_startedAt, earlier is [var newest, ..] ? newest.Id : null, context.Random),
+            Cluster = context.Cluster,
+            Namespace = space,
+            Kind = failure is null ? kind : CaptureKind.Failed,
+            StartedAt = CaptureEntry.Truncate(_startedAt),
+            CompletedAt = CaptureEntry.Truncate(context.Clock.GetUtcNow()),
+            PreviousAt = earlier.FirstOrDefault(entry => entry.Kind != CaptureKind.Failed)?.StartedAt,
+            Repository = copy.Repository,
+            PasswordId = ResticPassword.IdOf(password),
+            SealedPassword = ResticPassword.Seal(password, _storage.Recipients, context.Random),
+            Volumes =
+            [
+                .. results
+                    .OrderBy(result => result.Name, StringComparer.Ordinal)
+                    .Select(result => result.ToCaptured(context.Cluster)),
+            ],
+            Findings = copy.Findings,
+            IsRepositoryLost = copy.Repository is null && failure is IntegrityException or KeyException,
+            Failure = failure,
+        };
+        await CaptureLog.CommitAsync(_storage, capture, cancellationToken);
+        return capture;
+    }
+}

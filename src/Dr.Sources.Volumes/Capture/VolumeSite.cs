@@ -1,0 +1,89 @@
+using System.Collections.Concurrent;
+using Dr.Errors;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Manifests;
+using Dr.Modules.Sources;
+using Dr.Recovery;
+using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Restic;
+
+namespace Dr.Sources.Volumes.Capture;
+
+/// <summary>One reading of a cluster's storage and its last point, and the logins to its nodes. Captures that start together share it.</summary>
+/// <param name="last">The newest point with volumes.</param>
+internal sealed class VolumeSite(VolumeOptions options, NodeLogin login, ClusterStorage cluster, RecoveryPoint? last)
+{
+    private readonly ConcurrentDictionary<string, Lazy<Task<SshAccess>>> _logins = new();
+    private readonly ConcurrentDictionary<string, Lazy<Task>> _installations = new();
+
+    public ClusterStorage Cluster => cluster;
+
+    public RecoveryPoint? Last { get; } = last;
+
+    /// <summary>Of <see cref="Last"/>.</summary>
+    public VolumesFacts Facts { get; } = last is null ? new([], 0) : VolumesFacts.Of(last.Manifest);
+
+    /// <summary>A recent point has failed a check, so a backup must not rely on the data of earlier snapshots.</summary>
+    public bool MayHaveDamage { get; set; }
+
+    /// <exception cref="ClusterException">The API server cannot be reached, or refuses.</exception>
+    public static async Task<VolumeSite> ReadAsync(
+        VolumeOptions options,
+        SourceContext context,
+        CancellationToken cancellationToken
+    )
+    {
+        using var api = await options.ConnectAsync(context, cancellationToken);
+        await api.RequireEtcdAsync(cancellationToken);
+        var last = await FindLastAsync(context, cancellationToken);
+        var cluster = await ClusterStorage.ReadAsync(api, needsNodes: last?.HasSharedData == true, cancellationToken);
+        return new VolumeSite(options, options.LoginWith(context.Configured), cluster, last);
+    }
+
+    /// <inheritdoc cref="ResticInstallation.RunAsync"/>
+    public Task InstallAsync(IHost host, CancellationToken cancellationToken) =>
+        _installations
+            .GetOrAdd(
+                host.Name,
+                _ => new(() => ResticInstallation.RunAsync(options.Tools, host, options.Directory, cancellationToken))
+            )
+            .Value;
+
+    /// <summary>Logs in to the node of some volumes.</summary>
+    /// <exception cref="DrException">The node is unknown, or cannot be reached.</exception>
+    public async Task<IHost> ConnectAsync(string? node, CancellationToken cancellationToken)
+    {
+        if (node is null || !Cluster.Nodes.ContainsKey(node))
+        {
+            throw node is null
+                ? new SourceUnavailableException(
+                    "its node is unknown: neither its node affinity nor its pods name a node",
+                    "recreate the PersistentVolume with a node affinity, or list it under volumes.exclude in dr.yaml"
+                )
+                : new SourceUnavailableException(
+                    $"its node {node} is no longer in the cluster",
+                    "restore the volume onto another node with `--only volumes`, or delete the PersistentVolume"
+                );
+        }
+
+        var access = _logins.GetOrAdd(
+            node,
+            _ => new(() => login.FindAsync(node, Cluster, options.Tools.Connect, cancellationToken))
+        );
+        return options.Tools.Connect(node, await access.Value);
+    }
+
+    // The source may have failed for longer than the recent points reach.
+    private static async Task<RecoveryPoint?> FindLastAsync(SourceContext context, CancellationToken cancellationToken)
+    {
+        var point = context.NewestWith(VolumesFacts.Source);
+        if (point is null && context is { Recent.Count: > 0, Storage: { } storage })
+        {
+            var all = await storage.Catalog().ReadRecentAsync(DateTimeOffset.MinValue, cancellationToken);
+            point = all.FirstOrDefault(older => older.Sources.Contains(VolumesFacts.Source));
+        }
+        return point;
+    }
+}

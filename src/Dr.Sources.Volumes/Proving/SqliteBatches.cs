@@ -1,0 +1,106 @@
+using Dr.Errors;
+using Dr.Infrastructure.Confinement;
+using Dr.Infrastructure.Hosts;
+using Dr.Modules.Sandboxes;
+using Dr.Sources.Volumes.Databases;
+using Dr.Sources.Volumes.Engines;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Restic;
+
+namespace Dr.Sources.Volumes.Proving;
+
+/// <summary>Restores and checks the small SQLite files of a volume together, because starting the programs takes longer than one check.</summary>
+/// <param name="all">The databases of the proof.</param>
+internal sealed class SqliteBatches(
+    PointRepositories repositories,
+    Sandbox sandbox,
+    EnginePrograms programs,
+    IReadOnlyList<StoredDatabase> all
+)
+{
+    private const int MaxFiles = 100;
+    private const long MaxFileBytes = 4 << 20;
+    private const int MaxPathLength = 1024;
+
+    // Only files and directories remain, so that nothing leads out of the folder.
+    private const string Prepare = """
+        cd "$1" && chmod -R u+rwX,go= . && find . ! -type f ! -type d -delete || exit 1
+        [ -z "$2" ] || chown -hR "$2:$2" .
+        """;
+
+    // By name. Null for a database that has not passed.
+    private readonly Dictionary<string, EngineVerdict?> _tried = [];
+
+    /// <returns>Null if it needs a trial of its own, which also finds out why a file has not passed.</returns>
+    /// <exception cref="DrException">The store failed, or its data is damaged.</exception>
+    public async Task<EngineVerdict?> FindPassedAsync(StoredDatabase database, CancellationToken cancellationToken)
+    {
+        if (IsWaiting(database))
+        {
+            var others = all.Where(other =>
+                other.Snapshot.Name == database.Snapshot.Name && other.Name != database.Name && IsWaiting(other)
+            );
+            var batch = others.Prepend(database).Take(MaxFiles).ToList();
+            var verdicts = await CheckAsync(batch, cancellationToken);
+            foreach (var (index, tried) in batch.Index())
+            {
+                _tried[tried.Name] = verdicts.ElementAtOrDefault(index);
+            }
+        }
+
+        return _tried.GetValueOrDefault(database.Name);
+    }
+
+    private bool IsWaiting(StoredDatabase stored) =>
+        stored
+            is {
+                Bytes: > 0 and <= MaxFileBytes,
+                Database:
+                { Engine: SnapshotDatabase.Sqlite, Consistency: not Consistency.Unknown, Path.Length: <= MaxPathLength }
+            }
+        && !_tried.ContainsKey(stored.Name);
+
+    private async Task<IReadOnlyList<EngineVerdict?>> CheckAsync(
+        List<StoredDatabase> batch,
+        CancellationToken cancellationToken
+    )
+    {
+        var snapshot = batch[0].Snapshot;
+        var paths = batch.ConvertAll(stored => stored.Database.Path);
+        var folder = sandbox.NewFolder("volume-database");
+        try
+        {
+            var restic = await repositories.OpenAsync(snapshot);
+            var restored = await RestoredFiles.RestoreAsync(
+                restic,
+                snapshot,
+                "",
+                paths.SelectMany(SqliteCopy.FilesOf),
+                Path.Combine(folder, "data"),
+                cancellationToken
+            );
+            var owner = Environment.IsPrivilegedProcess ? $"{ConfinedFolder.UnprivilegedId}" : "";
+            if (
+                !restored.Succeeded
+                || !(
+                    await sandbox.Host.RunAsync(HostCommand.Shell(Prepare, folder, owner), cancellationToken)
+                ).Succeeded
+            )
+            {
+                return [];
+            }
+
+            var sqlite = (await programs.FindAsync(SnapshotDatabase.Sqlite, null, cancellationToken))!;
+            return await SqliteCheck.RunAllAsync(
+                new ConfinedFolder(folder, sqlite.Folders, sandbox.Clock),
+                sqlite.Path!,
+                paths,
+                cancellationToken
+            );
+        }
+        finally
+        {
+            await RestoredFiles.RemoveAsync(sandbox.Host, folder);
+        }
+    }
+}

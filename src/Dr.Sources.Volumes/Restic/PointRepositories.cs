@@ -1,0 +1,35 @@
+using System.Collections.Concurrent;
+using Dr.Errors;
+using Dr.Modules.Restores;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Gateway;
+
+namespace Dr.Sources.Volumes.Restic;
+
+/// <summary>Opens the repositories of a point's snapshots, each once. Safe for concurrent use.</summary>
+/// <param name="cache">See <see cref="LocalRestic.Cache"/>.</param>
+internal sealed class PointRepositories(
+    VolumeTools tools,
+    RestoreSource.FromPoint source,
+    string? cache,
+    CancellationToken cancellationToken
+)
+{
+    private readonly Lazy<Task<(string Program, Version)>> _restic = new(() => tools.RequireAsync(cancellationToken));
+    private readonly Lazy<Task<string>> _password = new(() => ResticPassword.OpenAsync(source, cancellationToken));
+    private readonly ConcurrentDictionary<string, LocalRestic> _opened = new();
+
+    /// <exception cref="DrException">restic is missing, or the password cannot be opened.</exception>
+    public async Task<LocalRestic> OpenAsync(VolumeSnapshot snapshot)
+    {
+        var (program, _) = await _restic.Value;
+        var password = snapshot.SealedPassword is { } own
+            ? source.Reader.OpenSecret(Convert.FromBase64String(own))
+            : await _password.Value;
+        var files = new ResticFiles(source.Reader.Store, source.Reader.Layout, snapshot.Repository);
+        return _opened.GetOrAdd(
+            snapshot.Repository,
+            new LocalRestic(tools, program, files, password) { Cache = cache }
+        );
+    }
+}
