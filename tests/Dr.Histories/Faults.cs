@@ -27,7 +27,7 @@ internal static class Faults
         new("end a pod", 1, site => site.IsUp(Site.PodServers) && site.Change("end_pods true", []), "volumes"),
         new("move a pod during a backup", 3, MoveDuringBackup, "volumes"),
         new("damage a file", 3, site => Damage(site, site.Pick("points", "points", "segments", "proofs"))),
-        new("damage volume data", 3, site => Damage(site, "volumes/data"), "volumes"),
+        new("damage volume data", 3, DamageVolumes, "volumes"),
         new("lose and refill the primary store", 1, Refill),
         new("lose a point", 2, LosePoint),
         new("compact etcd", 1, site => site.Change("compact_etcd", [site.Keys]), "etcd"),
@@ -115,6 +115,14 @@ internal static class Faults
         move.Wait();
         return true;
     }
+
+    private static bool DamageVolumes(Site site) =>
+        Damage(
+            site,
+            site.OneIn(4)
+                ? "volumes/captures"
+                : $"volumes/namespaces/{site.NamespaceOf(site.Pick(site.Volumes))}/volumes/data"
+        );
 
     private static bool Damage(Site site, string part)
     {

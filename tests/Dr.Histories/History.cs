@@ -3,6 +3,9 @@ namespace Dr.Histories;
 /// <summary>One history. It runs in namespaces of its own.</summary>
 internal static class History
 {
+    // A shorter history would consist of little else.
+    private const int MinLengthForCaptures = 20;
+
     private static readonly string[] s_sources = ["volumes", "etcd", "mysql", "objects"];
 
     /// <returns>False if it failed, after it has printed why.</returns>
@@ -23,6 +26,7 @@ internal static class History
             .. Restores.All,
             Promises.Operation,
             .. site.AllowsFaults ? Faults.All : [],
+            .. length >= MinLengthForCaptures ? Captures.All : [],
         ];
         var (seeds, names) = (new Random(seed), new List<string>());
         try
@@ -41,13 +45,7 @@ internal static class History
                 Jobs.StartService(site);
             }
 
-            while (names.Count < length)
-            {
-                site.Random = new Random(seeds.Next());
-                names.Add(Operation.RunOne(site, operations).Name);
-                Array.ForEach(site.Stores, store => store.CheckRetention(site.Volumes));
-            }
-
+            RunOperations(site, operations, length, seeds, names);
             site.Random = new Random(seeds.Next());
             Promises.Check(site, site.PickStore(), site.Pick("etcd", "mysql"));
             Recovery.Check(site);
@@ -75,4 +73,25 @@ internal static class History
             File.WriteAllLines(Path.Combine(logs, "alerts.txt"), chat.Messages);
         }
     }
+
+    private static void RunOperations(Site site, Operation[] operations, int length, Random seeds, List<string> names)
+    {
+        var first = new Queue<string>(
+            (Environment.GetEnvironmentVariable("DR_FIRST") ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries)
+        );
+        for (var left = length; left > 0; )
+        {
+            site.Random = new Random(seeds.Next());
+            var fitting = Array.FindAll(operations, operation => operation.Length <= left);
+            var done = first.TryDequeue(out var name) ? RunNamed(site, fitting, name) : Operation.RunOne(site, fitting);
+            names.Add(done.Name);
+            left -= done.Length;
+            Array.ForEach(site.Stores, store => store.CheckRetention(site.Volumes));
+        }
+    }
+
+    private static Operation RunNamed(Site site, Operation[] operations, string name) =>
+        Array.Find(operations, operation => operation.Name == name) is { } named && named.Run(site)
+            ? named
+            : throw new HistoryException($"the operation '{name}' of DR_FIRST is unknown, or not possible here");
 }

@@ -45,7 +45,7 @@ internal static class Jobs
         return true;
     }
 
-    private static bool Run(Site site, string command)
+    public static bool Run(Site site, string command)
     {
         var result = site.Dr(command);
 

@@ -5,6 +5,9 @@ namespace Dr.Histories;
 /// <param name="Source">The one source that it concerns, if any.</param>
 internal sealed record Operation(string Name, int Weight, Func<Site, bool> Run, string? Source = null)
 {
+    /// <summary>How many operations it counts as, so that a long one does not make a history longer.</summary>
+    public int Length { get; init; } = 1;
+
     /// <summary>Runs one that is possible.</summary>
     public static Operation RunOne(Site site, IReadOnlyList<Operation> operations)
     {

@@ -76,7 +76,7 @@ internal sealed partial class Restore(Site site, string arguments, Item[] items)
             CheckPoint(result, point, at, id, before, store);
             foreach (var (item, content) in items.Zip(contents ?? items.Select(item => item.Read())))
             {
-                CheckContent(result, item, content, damage, at, used);
+                CheckContent(result, item, content, damage, at, used, store);
             }
         }
         else if (at is null && point != "latest")
@@ -132,7 +132,15 @@ internal sealed partial class Restore(Site site, string arguments, Item[] items)
         }
     }
 
-    private void CheckContent(CommandResult result, Item item, string content, string damage, string? at, Point? point)
+    private void CheckContent(
+        CommandResult result,
+        Item item,
+        string content,
+        string damage,
+        string? at,
+        Point? point,
+        Store store
+    )
     {
         var rows = (result.Json!["rows"]?.AsArray() ?? [])
             .Where(row =>
@@ -153,6 +161,7 @@ internal sealed partial class Restore(Site site, string arguments, Item[] items)
         var isReached = rows.TrueForAll(row => $"{row!["state"]}" == "reached");
         var period =
             isReached && at is not (null or "now") ? Around(DateTimeOffset.Parse(at, null), TimeSpan.Zero)
+            : Source == "volumes" && stated is { } start ? CopyAt(start, store, point, isOwn: isReached && at is null)
             : isReached && at is null ? point?.Capture
             : stated is { } moment ? CaptureAt(moment, point)
             : new Period(point?.Capture.From ?? DateTimeOffset.MinValue, result.Period.From);
@@ -165,6 +174,23 @@ internal sealed partial class Restore(Site site, string arguments, Item[] items)
             1,
             damage == "" || (period is not null && item.IsUndefinedIn(period)),
             $"exit {result.ExitCode}, but the database on {item.Name} is damaged: {damage}"
+        );
+    }
+
+    // A volume is copied by the capture of its namespace, before or after the point. A prune may have removed that capture.
+    private Period CopyAt(DateTimeOffset start, Store store, Point? point, bool isOwn)
+    {
+        var capture = store
+            .CapturesOf(site.NamespaceOf(items[0]))
+            .Find(period => period.Overlaps(Around(start, TimeSpan.Zero)));
+        if (isOwn && point?.DueAt > start)
+        {
+            return point.Capture with { From = point.DueAt.Value };
+        }
+
+        return new Period(
+            start,
+            capture?.Until ?? (point?.Capture.Until > start ? point.Capture.Until : start + s_tolerance)
         );
     }
 

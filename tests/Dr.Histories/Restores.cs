@@ -61,7 +61,8 @@ internal static class Restores
 
     public static Restore Volume(Site site, Item volume)
     {
-        var arguments = $"--inventory volumes.yaml --only volumes --select PersistentVolumeClaim/shop/{volume.Name}";
+        var arguments =
+            $"--inventory volumes.yaml --only volumes --select PersistentVolumeClaim/{site.NamespaceOf(volume)}/{volume.Name}";
         var (stop, start) = ($"stop_ledger {volume.Name}", $"start_ledger {volume.Name}");
         var isMounted = volume == site.Volumes[^1];
         return new(site, arguments, [volume])

@@ -22,6 +22,9 @@ internal sealed class Site(Shell shell, Chat chat)
     /// <summary>The first two are directories of node1 and node2. The last one is mounted for a pod that moves between them.</summary>
     public Item[] Volumes { get; } = [Volume("data"), Volume("logs"), Volume("media")];
 
+    /// <summary>The only volume of its namespace; see slow.sh.</summary>
+    public Item SlowVolume => Volumes[1];
+
     public IEnumerable<Item> Items => [Keys, .. Namespaces, .. Tables, .. Volumes];
 
     public Store Primary { get; } = new("primary");
@@ -46,6 +49,8 @@ internal sealed class Site(Shell shell, Chat chat)
 
     /// <summary>When to kill the next command of Dr.</summary>
     public TimeSpan? KillAfter { get; set; }
+
+    public string NamespaceOf(Item volume) => volume == SlowVolume ? "other" : "shop";
 
     public T Pick<T>(params IReadOnlyList<T> choices) => choices[Random.Next(choices.Count)];
 

@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using System.Globalization;
 
 namespace Dr.Histories;
 
@@ -19,6 +19,22 @@ internal sealed class Store(string name)
 
     /// <summary>The points that are visible to Dr, oldest first.</summary>
     public List<Point> Points() => PointsIn($"{name}/dr/site");
+
+    /// <summary>When each capture of a namespace ran. Its file is named <c>ID_START_END_KIND_HASH.jsonl</c>.</summary>
+    public List<Period> CapturesOf(string space)
+    {
+        var files = Shell.Read($"ls {name}/dr/site/volumes/captures/points/{space} || true").Split('\n');
+        return
+        [
+            .. files
+                .Select(file => file.Split('_'))
+                .Where(parts => parts.Length == 5)
+                .Select(parts => new Period(Parse(parts[1]), Parse(parts[2]))),
+        ];
+
+        static DateTimeOffset Parse(string time) =>
+            DateTimeOffset.ParseExact(time, "yyyyMMdd'T'HHmmssfffK", CultureInfo.InvariantCulture);
+    }
 
     /// <summary>Starts the comparison again, after the history itself has removed points.</summary>
     public void Reset()
@@ -50,14 +66,12 @@ internal sealed class Store(string name)
 
         IEnumerable<string> FilesIn(Point point, bool isCertain) =>
             from volume in volumes
-            let contents = volume.ContentsIn(point.Capture)
+            where point.Snapshots.ContainsKey(volume.Name)
+            let contents = volume.ContentsIn(point.Capture with { From = point.Snapshots[volume.Name] })
             where
-                point.Sources.Contains("volumes")
-                && (
-                    isCertain
-                        ? !point.HasWarnings && contents.All(files => files != "")
-                        : contents.Any(files => files != "")
-                )
+                isCertain
+                    ? !point.HasWarnings && contents.All(files => files != "")
+                    : contents.Any(files => files != "")
             select $"files of the volume {volume.Name}";
     }
 
@@ -71,27 +85,4 @@ internal sealed class Store(string name)
         Directory.Exists($"{folder}/points")
             ? [.. Directory.GetDirectories($"{folder}/points").Order().Select(Point.Read).OfType<Point>()]
             : [];
-}
-
-/// <param name="Capture">From the start of its backup to the end.</param>
-internal sealed record Point(string Id, Period Capture, IReadOnlyList<string> Sources, bool HasWarnings)
-{
-    /// <returns>Null if the folder has no readable manifest.</returns>
-    public static Point? Read(string folder)
-    {
-        try
-        {
-            var manifest = JsonNode.Parse(File.ReadAllText($"{folder}/manifest.json"))!;
-            return new Point(
-                Path.GetFileName(folder),
-                new Period((DateTimeOffset)manifest["startedAt"]!, (DateTimeOffset)manifest["completedAt"]!),
-                [.. manifest["sources"]!.AsObject().Select(source => source.Key)],
-                manifest["findings"]!.AsArray().Any(finding => $"{finding!["severity"]}" != "notice")
-            );
-        }
-        catch (Exception exception) when (exception is IOException or System.Text.Json.JsonException)
-        {
-            return null;
-        }
-    }
 }

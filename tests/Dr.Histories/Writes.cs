@@ -19,12 +19,7 @@ internal static class Writes
             site => On(site, site.Namespaces, space => $"delete_objects {space} {Name(site)}"),
             "objects"
         ),
-        new(
-            "put file",
-            7,
-            site => On(site, site.Volumes, volume => $"put_file {volume} {Name(site)} {Value(site)}"),
-            "volumes"
-        ),
+        new("put file", 7, site => PutFile(site, site.Pick(site.Volumes)), "volumes"),
         new(
             "delete file",
             2,
@@ -67,6 +62,9 @@ internal static class Writes
         site.Moments.Add(period.Until.AddSeconds(-0.5));
         return true;
     }
+
+    public static bool PutFile(Site site, Item volume) =>
+        site.Change($"put_file {volume.Name} {Name(site)} {Value(site)}", [volume]);
 
     private static string Name(Site site) => site.Pick("a", "b", "c");
 

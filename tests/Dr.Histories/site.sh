@@ -13,6 +13,8 @@ export PATH=$DR_PROGRAMS:$DR_CACHE/etcd/3.5.16:$DR_CACHE/kubernetes/1.34.3/bin:$
 source "$(dirname "${BASH_SOURCE[0]}")/ledger.sh"
 # shellcheck source=tests/Dr.Histories/payments.sh
 source "$(dirname "${BASH_SOURCE[0]}")/payments.sh"
+# shellcheck source=tests/Dr.Histories/slow.sh
+source "$(dirname "${BASH_SOURCE[0]}")/slow.sh"
 
 # Servers
 
@@ -76,7 +78,7 @@ start_node2() { start_node 2; }
 start_node() {
   mkdir -p "hosts/node$1" hosts/node
   spawn "node$1" unshare --mount sh -c "mount --bind hosts/node$1 hosts/node && exec \"\$@\"" node \
-    env LD_LIBRARY_PATH="$DR_CACHE/sshd" "$DR_CACHE/sshd/sshd" -D -e -f /dev/null -h /mnt/host.key \
+    env LD_LIBRARY_PATH="$DR_CACHE/sshd" "$DR_CACHE/sshd/sshd" -D -e -f /dev/null -h /mnt/host.key -o "SetEnv PATH=/mnt/slow/bin:/usr/sbin:/usr/bin" \
     -o "ListenAddress 127.0.1.$1" -o "AuthorizedKeysFile /mnt/home/.ssh/id_ed25519.pub" -o "PidFile none" -o "StrictModes no"
   await ssh "127.0.1.$1" true
   for uid in $(find kubelet/pods -name "on-node$1" -printf '%P\n' | cut -d / -f 1); do mount_for "$1" "$uid"; done
@@ -86,6 +88,8 @@ start_service() {
   spawn service dr-service run
   await curl -fs http://127.0.0.1:8420/healthz
 }
+
+request_backup() { curl -fsS -H "Authorization: Bearer $(<page.token)" --json '{"kind": "backup"}' http://127.0.0.1:8420/api/v1/clusters/site/work; }
 
 # Stock clients
 
@@ -196,9 +200,10 @@ damage() {
   fi
 }
 
-# repair FILE: unless a prune has removed its point.
+# repair FILE: unless a prune has removed its point. A deleted capture stays deleted, because a prune may have removed its data.
 repair() {
-  [[ $1 != */points/* || -f $(cut -d / -f 1-6 <<<"$1")/manifest.json || ($1 == */manifest.json && -d ${1%/*}) ]] || return 0
+  [[ $1 != */captures/* || -f $1 ]] || return 0
+  [[ $1 != */site/points/* || -f $(cut -d / -f 1-6 <<<"$1")/manifest.json || ($1 == */manifest.json && -d ${1%/*}) ]] || return 0
   [ ! -d "${1%/*}" ] || cp -p "originals/$1" "$1"
 }
 
@@ -271,8 +276,8 @@ create_cluster() {
     create /api/v1/namespaces "{apiVersion: v1, kind: Namespace, metadata: {name: $namespace}}"
     put_object $namespace first first
   done
-  create_volume data 1
-  create_volume logs 2
+  create_volume data 1 shop
+  create_volume logs 2 other
   create_mounted_volume
   start_ledger data
   start_ledger media
@@ -290,22 +295,23 @@ create_mounted_volume() {
   move_pod 1
 }
 
-# create_volume NAME NODE
+# create_volume NAME NODE NAMESPACE
 create_volume() {
   start_node "$2"
   put_file "$1" first "$1"
   create /api/v1/nodes "{apiVersion: v1, kind: Node, metadata: {name: node$2, labels: {kubernetes.io/hostname: node$2}},
     status: {addresses: [{type: InternalIP, address: 127.0.1.$2}], conditions: [{type: Ready, status: 'True'}]}}"
-  create /api/v1/namespaces/shop/persistentvolumeclaims "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: $1},
+  create "/api/v1/namespaces/$3/persistentvolumeclaims" "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: $1},
     spec: {accessModes: [ReadWriteOnce], volumeName: $1, resources: {requests: {storage: 1Gi}}}}"
   create /api/v1/persistentvolumes "{apiVersion: v1, kind: PersistentVolume, metadata: {name: $1}, spec: {capacity: {storage: 1Gi},
-    accessModes: [ReadWriteOnce], local: {path: /mnt/volumes/$1}, claimRef: {namespace: shop, name: $1},
+    accessModes: [ReadWriteOnce], local: {path: /mnt/volumes/$1}, claimRef: {namespace: $3, name: $1},
     nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [node$2]}]}]}}}}"
 }
 
 configure() {
   dr-service keygen --to keys >logs/keygen.log 2>&1
   echo http://127.0.0.1:9099/ >chat.url
+  openssl rand -hex 32 >page.token
   cat >dr.yaml <<YAML
 clusters:
   - name: site
@@ -323,6 +329,7 @@ copies: [{name: offsite, prefix: dr, file: {directory: offsite}}]
 signing: {key: keys/signing.key, trusted: [keys/signing.pub.pem]}
 identities: [keys/identity.age]
 state: state
+service: {login: {tokenFile: page.token}}
 alerts: {patience: 0s, channels: [{name: chat, slack: {urlFile: chat.url}}]}
 YAML
   local database='host: 127.0.0.1, user: dr, passwordFile: password, overwrite: replace'
@@ -338,6 +345,7 @@ YAML
 
 create_site() {
   create_machine
+  create_slow_disk
   create_database &
   local database=$!
   configure
