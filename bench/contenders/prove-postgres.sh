@@ -5,12 +5,13 @@ set -euo pipefail
 
 point="$(echo "$1"/points/*)"
 snapshot="$(jq -r '.sources.volumes.snapshots[0] | "\(.snapshot):\(.snapshotPath)/\(.databases[0].path)"' "$point/manifest.json")"
+repository="$(jq -r '.sources.volumes.snapshots[0].repository' "$point/manifest.json")"
 programs="/usr/lib/postgresql/$(jq -r '.sources.volumes.snapshots[0].databases[0].version' "$point/manifest.json")/bin"
 work="$(mktemp -d -p /var/tmp)"
 trap 'rm -rf "$work"' EXIT
 as_nobody() { setpriv --reuid 65534 --regid 65534 --clear-groups env -C "$work" "$programs/$1" "${@:2}"; }
 
-restic --repo "$1/volumes" --password-file <(age -d -i "$2" "$point/volumes/password.zst.age" | zstd -d) \
+restic --repo "$1/$repository" --password-file <(age -d -i "$2" "$point/volumes/password.zst.age" | zstd -d) \
   --no-lock --no-cache --quiet restore "$snapshot" --target "$work/data"
 echo 'local all all trust' >"$work/data/pg_hba.conf"
 chown -R 65534:65534 "$work"
