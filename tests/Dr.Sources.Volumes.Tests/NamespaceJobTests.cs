@@ -24,19 +24,18 @@ public sealed class NamespaceJobTests(SharedApiServer servers)
         using var restic = new WatchedRestic();
         using var fixture = await VolumeFixture.StartAsync(servers, restic.Folder);
         await fixture.AddAsync("data");
-        fixture.Programs.Clock = new ShiftedClock { Offset = TimeSpan.FromDays(-1) };
         await fixture.BackUpAsync();
-        fixture.Programs.Clock = TimeProvider.System;
         var old = fixture.Packs().MaxBy(pack => pack.Value).Key;
         fixture.Change("data");
         await fixture.AddOtherAsync("media");
         await fixture.ShellAsync("echo film >media/text");
         restic.Hang("media");
-        Configure(fixture, "");
+        Configure(fixture, "backup: never");
 
         await using (var service = await StartAsync(fixture))
         {
-            await UntilAsync(
+            service.Services.GetRequiredService<JobQueue>().RunNow(ClusterName.Parse("production"), JobKind.Backup);
+await UntilAsync(
                 "the other namespace is pruned",
                 () => Task.FromResult(!File.Exists($"{fixture.Stored}/data/{old[..2]}/{old}"))
             );
