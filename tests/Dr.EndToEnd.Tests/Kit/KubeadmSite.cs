@@ -46,9 +46,7 @@ internal sealed class KubeadmSite : IAsyncDisposable
     /// <param name="options">Of <c>lab cluster</c>.</param>
     public async Task CreateAsync(params string[] options)
     {
-        await Lab.SweepAsync(Cancellation);
-        Lab.Own(_name);
-        await LabAsync(["cluster", .. options]);
+        await StartLabAsync(["cluster", .. options]);
         Put("dr-service", ProgramCall.Service);
         Put("dr-restore", ProgramCall.Restore);
         Put("ssh", "/usr/bin/ssh");
@@ -61,6 +59,14 @@ internal sealed class KubeadmSite : IAsyncDisposable
         System.IO.File.SetUnixFileMode(File("admin.conf"), UnixFileMode.UserRead | UnixFileMode.UserWrite);
         await LabAsync("ssh", "1", Fill);
         await KubectlAsync("label", "node", "node1", "example.org/tier=gold");
+    }
+
+    /// <summary>Boots machine 1 without a cluster.</summary>
+    /// <param name="options">Of <c>lab cluster</c>, for a cluster that is started later.</param>
+    public async Task CreateEmptyAsync(params string[] options)
+    {
+        await StartLabAsync("up", "1");
+        await System.IO.File.WriteAllLinesAsync($"{Lab.Labs}/{_name}/options", options, Cancellation);
     }
 
     /// <summary>Runs the first two of the four commands.</summary>
@@ -268,6 +274,13 @@ internal sealed class KubeadmSite : IAsyncDisposable
     {
         await Lab.CommandAsync(_name, ["down"], CancellationToken.None);
         _folder.Dispose();
+    }
+
+    private async Task StartLabAsync(params string[] command)
+    {
+        await Lab.SweepAsync(Cancellation);
+        Lab.Own(_name);
+        await LabAsync(command);
     }
 
     private void Put(string name, string command)

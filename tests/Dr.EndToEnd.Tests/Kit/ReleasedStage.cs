@@ -16,7 +16,7 @@ internal sealed class ReleasedStage : IAsyncDisposable
         Stage = Stage.OfFrozen(_site);
         Stage.Environment["PATH"] =
             $"{Path.GetDirectoryName(StockTools.Restic)}:{Environment.GetEnvironmentVariable("PATH")}";
-        // why another key: the private half of the released one was discarded, and proofs and released holds are signed
+        // why another key: most sites lack their private one, and proofs and released holds are signed
         Stage.MakeKeys("own");
         File.WriteAllText(
             Stage.File("dr.yaml"),

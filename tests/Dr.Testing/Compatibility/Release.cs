@@ -14,6 +14,9 @@ public static class Release
     /// <summary>The release that added CSI volumes, stored programs and the rescue kit.</summary>
     public const string Third = "22afa44f";
 
+    /// <summary>The release that added databases on volumes, RKE2 and k3s.</summary>
+    public const string Fourth = "fb845c2f";
+
     private static readonly string s_folder = Path.Combine(Lab.Root, "tests", "released");
     private static readonly Lock s_recording = new();
 
