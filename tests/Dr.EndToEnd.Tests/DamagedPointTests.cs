@@ -1,4 +1,5 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 
 namespace Dr.EndToEnd.Tests;
 
@@ -7,7 +8,7 @@ public sealed class DamagedPointTests(SharedPoint point)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    [Theory]
+    [Theory, Slow]
     [InlineData("etcd/snapshot.db.zst.age")]
     [InlineData("contents.json.zst.age")]
     public async Task One_flipped_bit_of_an_object_is_found_by_verify_and_nothing_is_restored(string stored)

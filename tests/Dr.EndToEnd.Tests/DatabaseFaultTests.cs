@@ -94,7 +94,7 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
         Assert.Empty(await StoreProof.HoldsOnlyWholePointsAsync(stage.Stage, Cancellation));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_non_empty_schema_is_not_changed_without_replace()
     {
         var server = await mariaDb.GetAsync();

@@ -6,15 +6,16 @@ namespace Dr.EndToEnd.Tests;
 
 /// <summary>A dump is consistent whatever happens on the server meanwhile, or no point is created.</summary>
 [Collection(Lanes.Databases)]
+[Slow]
 public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    [Fact, Slow]
+    [Fact]
     public async Task Two_tables_are_captured_consistently_during_writes_to_MariaDB() =>
         await MoveAndRestoreAsync(await mariaDb.GetAsync());
 
-    [Fact, Slow]
+    [Fact]
     public async Task Two_tables_are_captured_consistently_during_writes_to_MySQL() =>
         await MoveAndRestoreAsync(await mySql.GetAsync());
 
@@ -67,7 +68,7 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
+    [InlineData(true)]
     public async Task A_connection_that_is_killed_in_the_middle_of_a_table_leaves_no_point(bool isMySql)
     {
         SqlServer source = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
@@ -86,7 +87,7 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
         Assert.Empty(await StoreProof.HoldsOnlyWholePointsAsync(stage.Stage, Cancellation));
     }
 
-    [Theory, Slow]
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_server_killed_during_a_backup_leaves_no_point_and_the_next_backup_is_complete(bool isMySql)

@@ -7,6 +7,7 @@ namespace Dr.EndToEnd.Tests;
 
 /// <summary>A dump is SQL that the stock client can load, and matches the stock tools' dumps. Dr can also restore their dumps.</summary>
 [Collection(Lanes.Databases)]
+[Slow]
 public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb targets) : IClassFixture<TargetMariaDb>
 {
     // why: a dump takes seconds; a hung one must fail its test and not block the shard
@@ -32,7 +33,7 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
         );
     }
 
-    [Theory, Slow]
+    [Theory]
     [InlineData(false, false)]
     [InlineData(true, false)]
     [InlineData(false, true)]
@@ -84,7 +85,7 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
         );
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_mariadb_dump_file_with_edge_cases_is_restored_as_the_stock_client_loads_it()
     {
         var source = await mariaDb.GetAsync();

@@ -1,12 +1,14 @@
 using System.Text.Json.Nodes;
 using Dr.EndToEnd.Tests.Kit;
 using Dr.Proofs;
+using Dr.Testing;
 
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>
 /// A drill gives an auditor evidence that is complete, signed, compared with the previous drill, and readable without Dr.
 /// </summary>
+[Slow]
 public sealed class DrillTests(SharedPoint point)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;

@@ -1,9 +1,11 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>Compressed files and pipes, through the program.</summary>
+[Slow]
 public sealed class FromFileTests(SharedMariaDb mariaDb, SharedSource source)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;

@@ -5,6 +5,7 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>Runs random histories; see docs/design/histories.md.</summary>
+[Slow]
 public sealed class HistoryTests
 {
     public static TheoryData<int> Seeds { get; } = [.. Enumerable.Range(1, 10)];
@@ -13,7 +14,6 @@ public sealed class HistoryTests
     public Task A_short_history_keeps_the_invariants() => RunAsync(seed: 1, operations: 12);
 
     [Theory]
-    [Slow]
     [MemberData(nameof(Seeds))]
     public Task A_history_keeps_the_invariants(int seed) => RunAsync(seed, operations: 40);
 

@@ -40,7 +40,7 @@ public sealed class KeyMaterialTests
         await StandsNowhereAsync(File.ReadAllLines(stage.Source("pki/ca.key"))[1], stage.Stage, run);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_preflight_reports_keys_that_will_not_fit_the_new_machines_and_restores_none()
     {
         await using var stage = KeyStage.Create();
@@ -78,7 +78,7 @@ public sealed class KeyMaterialTests
         Assert.Contains("ca.key", opened.Output, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Missing_or_expiring_key_material_degrades_the_backup_and_is_reported()
     {
         await using var stage = KeyStage.Create();
@@ -133,7 +133,7 @@ public sealed class KeyMaterialTests
         Assert.Contains(KeyStage.Safe, opened.Succeeded().Output, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task An_unreadable_host_fails_only_its_own_bundle_and_not_the_point()
     {
         await using var stage = KeyStage.Create("{name: far, address: 127.0.0.1, ssh: {port: 1}}");

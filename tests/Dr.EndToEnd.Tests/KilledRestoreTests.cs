@@ -7,11 +7,12 @@ namespace Dr.EndToEnd.Tests;
 /// <summary>
 /// <c>kill -9</c> of <c>dr-restore run</c> at every step: no member runs on a partial data directory, and <c>resume</c> finishes the job.
 /// </summary>
+[Slow]
 public sealed class KilledRestoreTests(SharedPoint point)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_restore_killed_at_every_step_leaves_no_partial_data_and_resume_restores_all_five_members()
     {
         var lost = await point.GetAsync();

@@ -7,11 +7,12 @@ namespace Dr.EndToEnd.Tests;
 
 /// <summary>The account for an export: one command prints it, and another checks it.</summary>
 [Collection(Lanes.Objects)]
+[Slow]
 public sealed class ObjectAccountTests(SharedObjects shared)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    [Fact, Slow]
+    [Fact]
     public async Task The_printed_account_passes_the_check_exports_everything_and_is_denied_secrets()
     {
         var server = await shared.GetAsync();
@@ -31,7 +32,7 @@ public sealed class ObjectAccountTests(SharedObjects shared)
         Assert.Equal("no", (await server.KubectlAsync(secrets, Cancellation)).Output.Trim());
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task An_account_that_may_list_nothing_fails_the_check_and_the_backup()
     {
         var server = await shared.GetAsync();

@@ -7,6 +7,7 @@ namespace Dr.EndToEnd.Tests;
 
 /// <summary>A backup of cluster objects, from dr.yaml to files that stock tools accept.</summary>
 [Collection(Lanes.Objects)]
+[Slow]
 public sealed class ObjectBackupTests(SharedObjects shared)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -41,7 +42,7 @@ public sealed class ObjectBackupTests(SharedObjects shared)
         Assert.True(export.Index.Count > 80, $"{export.Index.Count} objects only");
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task Every_object_that_the_server_lists_is_exported_or_counted_with_a_reason()
     {
         var server = await shared.GetAsync();
@@ -71,7 +72,7 @@ public sealed class ObjectBackupTests(SharedObjects shared)
         );
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task Two_backups_of_an_unchanged_cluster_give_the_same_bytes()
     {
         await using var stage = ObjectStage.Create(await shared.GetAsync());

@@ -8,6 +8,7 @@ namespace Dr.EndToEnd.Tests;
 
 /// <summary>The objects of a point are compared offline with the etcd snapshot of the same point.</summary>
 [Collection(Lanes.Objects)]
+[Slow]
 public sealed class ObjectCompletenessTests(SharedObjects shared)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -27,7 +28,7 @@ public sealed class ObjectCompletenessTests(SharedObjects shared)
         );
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task Objects_created_or_deleted_between_the_export_and_the_snapshot_raise_no_alarm()
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Cancellation);
@@ -46,7 +47,7 @@ public sealed class ObjectCompletenessTests(SharedObjects shared)
         Assert.Empty(verified.Json["report"]!["findings"]!.AsArray());
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task An_export_from_another_cluster_is_reported_with_the_types_and_both_counts()
     {
         await using var other = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Cancellation);

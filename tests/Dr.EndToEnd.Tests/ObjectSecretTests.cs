@@ -1,10 +1,12 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>Secrets that users left in cluster objects do not leak into anything that people read.</summary>
 [Collection(Lanes.Objects)]
+[Slow]
 public sealed class ObjectSecretTests
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;

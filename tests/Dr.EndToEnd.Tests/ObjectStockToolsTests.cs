@@ -9,6 +9,7 @@ namespace Dr.EndToEnd.Tests;
 
 /// <summary>Stock kubectl, the trees of an export and Dr's restore agree on every object.</summary>
 [Collection(Lanes.Objects)]
+[Slow]
 public sealed class ObjectStockToolsTests(SharedObjects shared)
 {
     // why: a server serves a type without a schema as v1, but rejects it on creation; a restore adds a schema
@@ -38,7 +39,7 @@ public sealed class ObjectStockToolsTests(SharedObjects shared)
         );
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task Kubectl_and_a_restore_create_the_same_objects_and_kubectl_finds_no_difference_afterwards()
     {
         await using var stage = ObjectStage.Create(await shared.GetAsync());

@@ -10,6 +10,7 @@ using Dr.Testing.Stores;
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>The primary store is a directory, and its copy is a bucket unless the test needs to unmount it.</summary>
+[Slow]
 public sealed class OffsiteCopyTests(SharedMinio minio, SharedSource shared)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -52,7 +53,6 @@ public sealed class OffsiteCopyTests(SharedMinio minio, SharedSource shared)
     }
 
     [Fact]
-    [Slow]
     public async Task A_drill_from_the_copy_reports_its_origin_and_is_recorded_in_both_stores()
     {
         await using var stage = await shared.StageAsync();
@@ -76,7 +76,6 @@ public sealed class OffsiteCopyTests(SharedMinio minio, SharedSource shared)
     }
 
     [Fact]
-    [Slow]
     public async Task A_copy_that_returns_from_an_outage_without_a_segment_gets_it_again()
     {
         await using var source = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 }, Cancellation);

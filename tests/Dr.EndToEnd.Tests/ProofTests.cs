@@ -31,7 +31,7 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
         stage.HasNoSandbox();
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Rows_that_were_wrong_before_they_were_sealed_are_detected()
     {
         await using var stage = await whole.CopyAsync(Cancellation);
@@ -115,7 +115,7 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
         stage.HasNoSandbox();
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_cancelled_proof_leaves_nothing_behind_and_records_no_result()
     {
         await using var stage = (await point.GetAsync()).Stage.Copy();
@@ -130,7 +130,7 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
         Assert.Equal(PointState.Stored, await stage.StateAsync(Cancellation));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_proof_that_times_out_is_stopped_and_does_not_count_against_the_point()
     {
         await using var stage = (await point.GetAsync()).Stage.Copy();
@@ -147,7 +147,7 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
         Assert.Equal(PointState.Stored, await stage.StateAsync(Cancellation));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Insufficient_disk_space_is_reported_and_does_not_count_against_the_point()
     {
         await using var stage = (await point.GetAsync()).Stage.Copy();

@@ -24,7 +24,7 @@ public sealed class QuickstartTests
         Assert.DoesNotContain(Page, run.Error, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task On_a_terminal_the_web_page_stays_available_until_the_user_presses_Enter()
     {
         const string Offer =

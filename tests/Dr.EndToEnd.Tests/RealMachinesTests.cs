@@ -7,6 +7,7 @@ namespace Dr.EndToEnd.Tests;
 
 /// <summary>The same plan over ssh, on machines that boot, lose power and lose their links.</summary>
 [Collection(Lanes.Machines)]
+[Slow]
 public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -25,7 +26,7 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
         await RestoredProof.HoldsAsync(machines.Keyspace, lost.Keys, Cancellation);
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task Power_loss_in_any_step_is_reported_and_resumes_restore_all_five_members()
     {
         await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Cancellation);
@@ -86,7 +87,7 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
         }
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_restore_without_etcd_still_measures_its_machines_and_touches_no_others()
     {
         await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Cancellation);
@@ -104,7 +105,7 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
         Assert.Equal("", await machines.ShellAsync("node2", "ls -A /var/lib/dr", Cancellation));
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_wrong_host_key_and_a_sudo_prompt_are_reported_with_a_hint_and_no_machine_is_changed()
     {
         await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Cancellation);

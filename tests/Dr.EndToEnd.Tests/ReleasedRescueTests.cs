@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Dr.Catalogs;
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Compatibility;
 using Dr.Testing.Servers;
 
@@ -69,7 +70,7 @@ public sealed class ReleasedRescueTests : IAsyncLifetime
         Assert.Contains("green", late.Output, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task The_stored_programs_are_installed_and_prove_the_point()
     {
         var tools = (await _released.ServiceAsync("tools", "--json")).Json;
@@ -84,7 +85,7 @@ public sealed class ReleasedRescueTests : IAsyncLifetime
             select $"{program["name"]} {program["version"]} {program["origin"]} {program["sha256"]}";
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task The_files_of_a_CSI_volume_are_restored_with_their_metadata()
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Cancellation);

@@ -1,4 +1,5 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
@@ -27,7 +28,7 @@ public sealed class SecondRunTests(SharedSource source, SharedPoint point)
         Assert.Single(await StoreProof.HoldsOnlyWholePointsAsync(stage, Cancellation));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Two_backups_started_at_the_same_time_never_both_run()
     {
         await using var stage = await source.StageAsync();
@@ -38,7 +39,7 @@ public sealed class SecondRunTests(SharedSource source, SharedPoint point)
         Assert.Equal(both.Count(result => result.ExitCode == 0), points.Count);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_second_restore_onto_the_same_machines_is_refused_and_the_first_succeeds()
     {
         var lost = await point.GetAsync();

@@ -1,11 +1,13 @@
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>A point is restorable without Dr.</summary>
+[Slow]
 public sealed class StockToolsTests(SharedPoint point)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;

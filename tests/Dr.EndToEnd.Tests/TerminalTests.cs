@@ -1,4 +1,5 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 
 namespace Dr.EndToEnd.Tests;
 
@@ -7,7 +8,7 @@ public sealed class TerminalTests(SharedPoint point)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_restore_prompts_for_the_cluster_name_and_shows_progress_until_all_five_members_are_healthy()
     {
         await using var stage = (await point.GetAsync()).Stage.Copy();

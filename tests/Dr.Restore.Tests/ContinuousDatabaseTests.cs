@@ -51,7 +51,7 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
         Assert.Equal("mysql.not-followed", lab.Obstacle!.Code);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_purged_log_is_a_gap_and_a_new_point_ends_it()
     {
         await using var server = await MariaDbServer.StartAsync(s_rows, Cancellation);

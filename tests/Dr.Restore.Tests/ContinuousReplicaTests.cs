@@ -7,6 +7,7 @@ using static Dr.Restore.Tests.FollowedReplica;
 namespace Dr.Restore.Tests;
 
 /// <summary>The moment of a followed replica is that of its primaries, not that of its own log.</summary>
+[Slow]
 public sealed class ContinuousReplicaTests
 {
     private const string Reading = "SELECT, SHOW VIEW, TRIGGER, EVENT, RELOAD, PROCESS, REPLICATION SLAVE";
@@ -17,10 +18,10 @@ public sealed class ContinuousReplicaTests
 
     [Theory]
     [InlineData(MariaDb, "IO_THREAD")]
-    [InlineData(MariaDb, "SQL_THREAD", Traits = [Tier.Name, Tier.Slow])]
-    [InlineData(OlderMySql, "", Traits = [Tier.Name, Tier.Slow])]
-    [InlineData(MySql, "IO_THREAD", Traits = [Tier.Name, Tier.Slow])]
-    [InlineData(MySql, "SQL_THREAD", Traits = [Tier.Name, Tier.Slow])]
+    [InlineData(MariaDb, "SQL_THREAD")]
+    [InlineData(OlderMySql, "")]
+    [InlineData(MySql, "IO_THREAD")]
+    [InlineData(MySql, "SQL_THREAD")]
     public async Task The_time_of_a_stop_is_not_covered_until_its_transactions_arrive(string product, string thread)
     {
         await using var site = await FollowedReplica.StartAsync(product);
@@ -60,7 +61,7 @@ public sealed class ContinuousReplicaTests
 
     [Theory]
     [InlineData(MariaDb)]
-    [InlineData(MySql, Traits = [Tier.Name, Tier.Slow])]
+    [InlineData(MySql)]
     public async Task A_partition_in_which_the_threads_still_run_is_not_covered(string product)
     {
         await using var site = await FollowedReplica.StartAsync(product);
@@ -79,7 +80,7 @@ public sealed class ContinuousReplicaTests
         Assert.Equal(2, (await site.RestoreAsync(0, moment)).Hosts);
     }
 
-    [Theory, Slow]
+    [Theory]
     [InlineData(MariaDb)]
     [InlineData(MySql)]
     public async Task A_delayed_replica_and_its_point_have_the_time_of_the_primary(string product)
@@ -128,7 +129,7 @@ public sealed class ContinuousReplicaTests
         Assert.Equal(2, (await site.RestoreAsync(0, moment)).Hosts);
     }
 
-    [Theory, Slow]
+    [Theory]
     [InlineData(MariaDb)]
     [InlineData(MySql)]
     public async Task A_moment_at_which_one_of_two_channels_was_stopped_is_reported_as_older(string product)
@@ -156,7 +157,7 @@ public sealed class ContinuousReplicaTests
         Assert.Equal(2, (await site.RestoreAsync(0, afterBoth)).Hosts);
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task Replication_that_is_removed_and_set_up_again_does_not_cover_the_stop()
     {
         await using var site = await FollowedReplica.StartAsync(MariaDb);
@@ -175,7 +176,7 @@ public sealed class ContinuousReplicaTests
         Assert.Equal(2, (await site.RestoreAsync(0, "now")).Hosts);
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task Without_the_replica_status_only_transactions_confirm_the_time()
     {
         await using var site = await FollowedReplica.StartAsync(MariaDb, $"{Reading}, BINLOG MONITOR ON *.*");
@@ -193,7 +194,7 @@ public sealed class ContinuousReplicaTests
         Assert.Equal(2, (await site.RestoreAsync(3, "now")).Hosts);
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task Without_access_to_the_heartbeats_an_idle_primary_is_confirmed_after_the_timeout()
     {
         await using var site = await FollowedReplica.StartAsync(
@@ -220,8 +221,8 @@ public sealed class ContinuousReplicaTests
 
     [Theory]
     [InlineData(MariaDb, 2)]
-    [InlineData(MariaDb, 30, Traits = [Tier.Name, Tier.Slow])]
-    [InlineData(MySql, 2, Traits = [Tier.Name, Tier.Slow])]
+    [InlineData(MariaDb, 30)]
+    [InlineData(MySql, 2)]
     public async Task A_deletion_on_a_primary_that_is_idle_afterwards_is_undone(string product, int heartbeatSeconds)
     {
         await using var site = await FollowedReplica.StartAsync(product);
@@ -246,7 +247,7 @@ public sealed class ContinuousReplicaTests
         Assert.Equal("2", await site.Primary.ScalarAsync("SELECT COUNT(*) FROM host", "cattle", Cancellation));
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_Galera_node_covers_no_time_while_it_is_outside_the_primary_component()
     {
         var variables = new Dictionary<string, string> { ["binlog_format"] = "ROW" };

@@ -5,6 +5,7 @@ using Dr.Testing.Servers;
 namespace Dr.Restore.Tests;
 
 /// <summary>Recognizing etcd's history after Dr was not connected.</summary>
+[Slow]
 public sealed class EtcdHistoryTests
 {
     private const string Token = "--initial-cluster-token=same";
@@ -13,7 +14,7 @@ public sealed class EtcdHistoryTests
 
     [Theory]
     [InlineData(true)]
-    [InlineData(false, Traits = [Tier.Name, Tier.Slow])]
+    [InlineData(false)]
     public async Task A_restored_cluster_with_the_same_id_and_a_higher_revision_is_a_gap(bool hasChangeAfterPoint)
     {
         await using var etcd = await EtcdCluster.StartAsync(new() { Members = 1, ExtraFlags = [Token] }, Cancellation);
@@ -66,7 +67,7 @@ public sealed class EtcdHistoryTests
         Assert.Equal((code, outcome), (Assert.Single(report.Findings).Code, report.Outcome));
     }
 
-    [Theory, Slow]
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_restart_or_a_compaction_up_to_the_followed_revision_is_not_a_gap(bool isOlder)
@@ -89,7 +90,7 @@ public sealed class EtcdHistoryTests
         }
     }
 
-    [Theory, Slow]
+    [Theory]
     [InlineData("namespace/shop")]
     [InlineData("--since=1h")]
     public async Task History_lists_values_that_it_cannot_decode(string argument)

@@ -1,3 +1,4 @@
+using Dr.Testing;
 using Dr.Testing.CommandLine;
 using Dr.Testing.Servers;
 
@@ -43,7 +44,7 @@ public sealed class RequestedMomentTests(SharedMariaDb shared)
         );
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task The_newest_state_has_a_row_for_a_replayed_loss_and_for_a_schema_that_was_never_captured()
     {
         await using var server = await MariaDbServer.StartAsync(

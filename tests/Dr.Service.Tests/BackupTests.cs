@@ -212,7 +212,7 @@ public sealed class BackupTests : IDisposable
         Assert.DoesNotContain(Files(), file => file.Contains("/points/", StringComparison.Ordinal));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task The_service_fails_a_partial_backup_so_that_it_is_retried_and_the_retry_adds_no_useless_point()
     {
         await using var server = await MariaDbServer.StartAsync();

@@ -1,3 +1,4 @@
+using Dr.Testing;
 using Dr.Testing.CommandLine;
 using Dr.Testing.Servers;
 
@@ -31,7 +32,7 @@ public sealed class ServerTokenTests : IDisposable
         Assert.Empty(await CodesAsync());
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Check_finds_the_bootstrap_key_in_a_kine_table_and_accepts_escrow()
     {
         await using var server = await MariaDbServer.StartAsync();

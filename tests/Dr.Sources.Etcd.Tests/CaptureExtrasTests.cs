@@ -27,7 +27,7 @@ public sealed class CaptureExtrasTests
         Assert.Empty(captured.Report.LeftOut);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task An_empty_v2_store_is_left_out_and_this_is_reported()
     {
         await using var cluster = await WithV2Async("3.5");
@@ -37,7 +37,7 @@ public sealed class CaptureExtrasTests
         Assert.Equal("the v2 store is empty", Assert.Single(captured.Report.LeftOut).Why);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_v2_store_that_is_not_served_is_left_out_and_this_is_reported()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });
@@ -48,7 +48,7 @@ public sealed class CaptureExtrasTests
         Assert.Equal(["etcd/snapshot.db"], captured.Artifacts.Keys);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Members_that_serve_only_gRPC_on_their_client_port_are_captured()
     {
         // why: k3s and RKE2 start their members this way
@@ -73,7 +73,7 @@ public sealed class CaptureExtrasTests
         Assert.Empty(captured.Degrading);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Concurrent_compactions_cause_no_false_alarm()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions());

@@ -10,7 +10,7 @@ namespace Dr.Sources.Etcd.Tests;
 /// <summary>Members that respond but must not be used as the source.</summary>
 public sealed class CaptureFromTheRightMemberTests
 {
-    [Fact]
+    [Fact, Slow]
     public async Task A_learner_is_listed_and_never_chosen()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });
@@ -26,7 +26,7 @@ public sealed class CaptureFromTheRightMemberTests
         Assert.Empty(captured.Degrading);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Members_with_an_alarm_are_reported_and_skipped_even_if_that_leaves_only_the_leader()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions());

@@ -8,13 +8,14 @@ using Dr.Testing.Servers;
 namespace Dr.Sources.Etcd.Tests;
 
 /// <summary>Streams that are interrupted.</summary>
+[Slow]
 public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixture<LargeKeyspace>
 {
     private const int InMidStream = 1 << 20;
 
     private EtcdCluster Cluster => keyspace.Cluster;
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_member_that_freezes_mid_stream_is_abandoned_and_the_next_is_used()
     {
         var (scenario, frozen) = (Scenario(), -1);
@@ -61,7 +62,7 @@ public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixt
         }
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_very_slow_stream_fails_at_the_deadline()
     {
         await using var cluster = await LargeKeyspace.StartAsync(members: 1);

@@ -80,7 +80,7 @@ public sealed class CaptureWithMembersDownTests
         Assert.Contains("client certificate", e.Hint, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_frozen_member_that_no_endpoint_names_is_found_and_reported_down()
     {
         await using var cluster = await StartedAsync(new EtcdClusterOptions());

@@ -1,8 +1,10 @@
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Sources.Kubernetes.Tests;
 
+[Slow]
 public sealed class EtcdOutageTests
 {
     [Fact]

@@ -10,6 +10,7 @@ namespace Dr.Sources.MySql.Tests;
 
 /// <summary>A machine that dies during a dump closes no connection. The server releases its locks, and blocked clients continue.</summary>
 [Collection(nameof(DumpCollection))]
+[Slow]
 public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(5);
@@ -20,8 +21,8 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
 
     [Theory]
     [InlineData(false, "backup-stage")]
-    [InlineData(true, "read-lock", Traits = [Tier.Name, Tier.Slow])]
-    [InlineData(true, "table-locks", Traits = [Tier.Name, Tier.Slow])]
+    [InlineData(true, "read-lock")]
+    [InlineData(true, "table-locks")]
     public async Task A_writer_continues_when_the_lock_holder_stops_responding(bool onMySql, string strategy)
     {
         SqlServer server = onMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
@@ -162,7 +163,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         proxy.Clear();
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_slow_dump_keeps_its_locks()
     {
         var server = await mariaDb.GetAsync();
@@ -181,7 +182,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     }
 
     // While the rows of a table are not consumed, no keepalive can be sent on the connection that reads and locks it.
-    [Fact, Slow]
+    [Fact]
     public async Task A_slow_store_does_not_cause_the_loss_of_a_read_lock()
     {
         var server = await mySql.GetAsync();

@@ -7,6 +7,7 @@ using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.Yaml;
 using Dr.Service;
+using Dr.Testing;
 using Dr.Testing.CommandLine;
 using Dr.Testing.Compatibility;
 using Dr.Testing.Servers;
@@ -61,7 +62,7 @@ public sealed class SchemaTests
         (await ValidateAsync(schema, example)).Succeeded();
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData(
         true,
         Configuration,

@@ -6,6 +6,7 @@ using Dr.Testing.Servers;
 namespace Dr.Infrastructure.Tests.Servers;
 
 /// <summary>The test kit's etcd clusters behave as the other tests assume.</summary>
+[Slow]
 public sealed class EtcdClusterTests
 {
     private static readonly string[] s_healthNow =
@@ -19,7 +20,7 @@ public sealed class EtcdClusterTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData("3.4.23", false, true, Traits = [Tier.Name, Tier.Slow])]
+    [InlineData("3.4.23", false, true)]
     [InlineData("3.5.16", true, true)]
     public async Task Five_members_are_healthy_and_run_the_requested_version(
         string version,
@@ -31,7 +32,7 @@ public sealed class EtcdClusterTests
         await AssertServesAsync(cluster, version);
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_cluster_of_five_survives_two_killed_members_and_they_rejoin()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions(), Cancellation);
@@ -83,7 +84,7 @@ public sealed class EtcdClusterTests
         Assert.Contains("invalid user ID or password", refused.Error, StringComparison.Ordinal);
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task An_added_learner_reports_itself_as_a_learner()
     {
         await using var cluster = await EtcdCluster.StartAsync(

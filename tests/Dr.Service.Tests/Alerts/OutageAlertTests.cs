@@ -3,6 +3,7 @@ using Dr.Errors;
 using Dr.Protection;
 using Dr.Service.Alerts;
 using Dr.Service.Work;
+using Dr.Testing;
 using Dr.Testing.Servers;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
@@ -105,7 +106,7 @@ public sealed class OutageAlertTests : IDisposable
         Assert.DoesNotContain("/store.unreadable", ledger.Memory.Open.Keys);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_failure_during_a_shared_database_outage_stays_open_after_the_outage()
     {
         await using var database = await PostgresServer.StartAsync(disk: "150m");
@@ -134,7 +135,7 @@ public sealed class OutageAlertTests : IDisposable
         Assert.Equal(["+work.database-away"], fixture.Chat.Received);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Only_one_instance_sends_alerts_and_another_takes_over_when_it_dies()
     {
         await using var database = await PostgresServer.StartAsync();

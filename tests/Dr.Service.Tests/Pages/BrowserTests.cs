@@ -15,6 +15,7 @@ using Microsoft.Playwright;
 namespace Dr.Service.Tests.Pages;
 
 /// <summary>Checks that need a real browser.</summary>
+[Slow]
 public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, IAsyncLifetime
 {
     private readonly PageFixture _lab = new();
@@ -48,7 +49,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         await _lab.DisposeAsync();
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task Every_page_is_readable_in_light_and_dark_on_a_phone_and_on_a_wall()
     {
         string[] withForms = ["/clusters/production", $"/clusters/production/points/{_point.Id}"];
@@ -70,7 +71,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         Assert.Empty(_complaints);
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task Failed_and_unknown_states_are_as_readable_as_healthy_ones()
     {
         var page = await OpenAsync(ColorScheme.Light);
@@ -108,7 +109,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         Assert.DoesNotContain(_complaints, text => text.Contains("inline style", StringComparison.Ordinal));
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task Every_control_is_reachable_by_keyboard_with_a_visible_focus()
     {
         var page = await OpenAsync(ColorScheme.Light);
@@ -139,7 +140,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         Assert.Empty(_complaints);
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task Job_progress_refreshes_automatically_and_a_stopped_service_is_shown()
     {
         var item = new JobItem(_point.Manifest.Cluster, JobKind.Backup, default);
@@ -164,7 +165,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         await EvaluateLightAndDarkAsync(page);
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task When_the_session_has_ended_the_page_asks_for_a_login_and_shows_nothing_old()
     {
         await using var lab = new PageFixture();
@@ -223,7 +224,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         }
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task The_rescue_card_is_printed_on_one_sheet()
     {
         var page = await OpenAsync(ColorScheme.Light);

@@ -4,6 +4,7 @@ using Dr.Application.Drills;
 using Dr.Drills;
 using Dr.Findings;
 using Dr.Manifests;
+using Dr.Testing;
 using Dr.Testing.Servers;
 using Microsoft.Playwright;
 
@@ -20,7 +21,7 @@ public sealed class DrillPageTests(Chromium chromium) : IClassFixture<Chromium>,
     private static readonly DateTimeOffset s_held = new(2026, 11, 22, 10, 0, 0, TimeSpan.Zero);
     private readonly TestFolder _folder = TestFolder.Create("drill-page");
 
-    [Fact]
+    [Fact, Slow]
     public async Task The_evidence_is_self_contained_and_readable_in_dark_mode_on_a_phone_and_in_print()
     {
         var page = await chromium.Browser.NewPageAsync();

@@ -6,6 +6,7 @@ using Dr.Service.Queues;
 using Dr.Service.Tests.Running;
 using Dr.Service.Watching;
 using Dr.Service.Work;
+using Dr.Testing;
 using Dr.Testing.CommandLine;
 using Dr.Testing.Points;
 
@@ -94,7 +95,7 @@ public sealed class FailedBackupTests : IAsyncLifetime
         Assert.Equal((StepLog.MaxLines, "etcd", "500"), (log.Lines.Count, log.Lines[0].Step, log.Lines[^1].Step));
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData("production.json", "{")]
     [InlineData("production.json", "[null]")]
     [InlineData("production.json.new/blocked", "")]

@@ -1,3 +1,4 @@
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Service.Tests.Running;
@@ -8,7 +9,7 @@ public sealed class InstanceTests : IDisposable
     private const string Refused = "work.configuration-refused";
     private readonly InstanceFixture _fixture = new();
 
-    [Fact]
+    [Fact, Slow]
     public async Task SIGHUP_reloads_a_valid_configuration_and_the_page_reports_an_invalid_one_until_it_is_fixed()
     {
         Configure("dr.yaml", 1, "");

@@ -7,6 +7,7 @@ using Dr.Service.Queues;
 using Dr.Service.Tests.Telemetry;
 using Dr.Service.Watching;
 using Dr.Service.Work;
+using Dr.Testing;
 using Dr.Testing.Servers;
 using Hangfire;
 using Microsoft.Extensions.DependencyInjection;
@@ -29,7 +30,7 @@ public sealed class OddNightsTests : IAsyncDisposable
 
     private ClusterOptions Cluster => Get<DrConfiguration>().Clusters[0];
 
-    [Theory]
+    [Theory, Slow]
     // after 01:59:59 comes 03:00
     [InlineData("2027-03-27T01:30Z", "2027-03-28T01:00Z", "2027-03-29T00:30Z")]
     // after 02:59:59 comes 02:00 again

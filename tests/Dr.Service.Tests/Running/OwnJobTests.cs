@@ -17,7 +17,7 @@ public sealed class OwnJobTests : IDisposable
 {
     private readonly ProgramFixture _fixture = new("own-work");
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_cluster_is_backed_up_verified_proven_pruned_checked_and_drilled_and_locked_Secrets_are_reported()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 3 });
@@ -96,7 +96,7 @@ public sealed class OwnJobTests : IDisposable
         Assert.Contains("copy.drilled", report.Findings.Select(finding => finding.Code));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task If_the_newest_point_is_of_another_cluster_a_check_reports_it_and_triggers_a_backup()
     {
         await using var theirs = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });
@@ -109,7 +109,7 @@ public sealed class OwnJobTests : IDisposable
         await AssertSettledAfterCheckAsync("etcd.other-cluster");
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_point_of_another_cluster_is_also_detected_with_a_database_and_no_etcd()
     {
         await using var server = await MariaDbServer.StartAsync();

@@ -15,6 +15,7 @@ using Dr.Testing.Stores;
 namespace Dr.Service.Tests.Running;
 
 /// <summary>How failures of the shared database affect the nightly jobs.</summary>
+[Slow]
 public sealed class SharedDatabaseTests : IDisposable
 {
     private const string DiskFull = "No space left on device";
@@ -30,7 +31,7 @@ public sealed class SharedDatabaseTests : IDisposable
     private const string Arranged = "select trigger_name from qrtz_triggers where coalesce(retry_policy, '') = ''";
     private readonly NightFixture _fixture = new();
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_database_outage_restart_or_restore_from_yesterday_neither_skips_nor_repeats_a_night()
     {
         await using var database = await PostgresServer.StartAsync();
@@ -83,7 +84,7 @@ public sealed class SharedDatabaseTests : IDisposable
             );
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_full_database_is_reported_and_neither_skips_nor_repeats_a_night()
     {
         await using var database = await PostgresServer.StartAsync(disk: "150m");
@@ -217,7 +218,7 @@ public sealed class SharedDatabaseTests : IDisposable
         );
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task Old_tables_restored_under_a_running_service_are_recreated()
     {
         await using var database = await PostgresServer.StartAsync();
@@ -249,7 +250,7 @@ public sealed class SharedDatabaseTests : IDisposable
         Assert.Equal("theirs", await database.AskAsync("select sched_name from qrtz_job_details"));
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_read_only_database_is_detected_before_SIGHUP_stops_anything_and_does_not_block_a_start()
     {
         await using var database = await PostgresServer.StartAsync();

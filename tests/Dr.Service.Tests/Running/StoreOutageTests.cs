@@ -8,6 +8,7 @@ using Dr.Service.Tests.Pages;
 using Dr.Service.Tests.Telemetry;
 using Dr.Service.Watching;
 using Dr.Service.Work;
+using Dr.Testing;
 using Dr.Testing.Servers;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -24,7 +25,7 @@ public sealed class StoreOutageTests
 
     private static readonly JobKind[] s_night = [JobKind.Backup, JobKind.Verify, JobKind.Prune];
 
-    [Fact]
+    [Fact, Slow]
     public async Task Three_nights_without_a_store_alert_once_and_one_backup_catches_up_before_any_prune()
     {
         await using var chat = await HttpRecorder.StartAsync();

@@ -6,12 +6,14 @@ using Dr.Recovery;
 using Dr.Sources.Etcd.Capture;
 using Dr.Sources.Etcd.Client;
 using Dr.Sources.Etcd.Recovery;
+using Dr.Testing;
 using Dr.Testing.Points;
 using Dr.Testing.Servers;
 
 namespace Dr.Sources.Etcd.Tests.Recovery;
 
 [Collection(RestoreCollection.Name)]
+[Slow]
 public sealed class CapturedAccessTests
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;

@@ -37,7 +37,7 @@ public sealed class EtcdRestoreTests(EtcdSourceFixture source)
         Assert.True(File.Exists(source.File35));
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData(1)]
     [InlineData(3)]
     [InlineData(7)]
@@ -138,7 +138,7 @@ public sealed class EtcdRestoreTests(EtcdSourceFixture source)
         Assert.All(fixture.Inventory.RequiredEtcd.Members, member => Assert.Equal("https", member.ClientUrl.Scheme));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_member_that_cannot_start_leaves_a_degraded_cluster_that_a_resume_repairs()
     {
         await using var fixture = new RestoreFixture(EtcdVersion.V35);
@@ -157,7 +157,7 @@ public sealed class EtcdRestoreTests(EtcdSourceFixture source)
         AssertWhole(whole);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Two_members_of_five_are_not_a_quorum_and_a_resume_finishes_after_the_cause_is_fixed()
     {
         await using var fixture = new RestoreFixture(EtcdVersion.V35);
@@ -174,7 +174,7 @@ public sealed class EtcdRestoreTests(EtcdSourceFixture source)
         AssertWhole(whole);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_cluster_that_dies_before_verification_is_reported_and_a_resume_verifies_it()
     {
         await using var fixture = new RestoreFixture(EtcdVersion.V35, size: 1);

@@ -98,7 +98,7 @@ public sealed class ResumeTests(EtcdSourceFixture source)
         EtcdRestoreTests.AssertWhole(report);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task An_etcd_that_returned_before_a_resume_is_left_running_and_no_member_is_started_beside_it()
     {
         await using var fixture = new RestoreFixture(EtcdVersion.V35);
@@ -183,7 +183,7 @@ public sealed class ResumeTests(EtcdSourceFixture source)
         Assert.Contains(unproven.Findings, finding => finding.Code == "etcd.used-since");
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_resume_after_the_data_was_deleted_starts_no_empty_cluster_and_remembers_the_revisions()
     {
         await using var fixture = new RestoreFixture(EtcdVersion.V35);
@@ -204,7 +204,7 @@ public sealed class ResumeTests(EtcdSourceFixture source)
         Assert.All(running, state => Assert.Equal(ServiceState.Stopped, state));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_cluster_that_was_used_before_verification_is_not_reported_as_damaged()
     {
         await using var fixture = new RestoreFixture(EtcdVersion.V35);

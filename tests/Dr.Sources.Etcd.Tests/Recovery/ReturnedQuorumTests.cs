@@ -4,11 +4,13 @@ using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Etcd.Recovery;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Sources.Etcd.Tests.Recovery;
 
 /// <summary>Which clusters a restore from survivors leaves alone, and which only appear to have a quorum.</summary>
+[Slow]
 public sealed class ReturnedQuorumTests
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;

@@ -4,6 +4,7 @@ using Dr.Infrastructure.Hosts;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Sources.Etcd.Planning;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Sources.Etcd.Tests.Recovery;
@@ -14,7 +15,7 @@ public sealed class SnapshotStateTests
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, Slow]
     public async Task An_alarm_in_the_snapshot_survives_and_is_reported_with_a_hint()
     {
         await using var fixture = new RestoreFixture(EtcdVersion.V35);
@@ -56,7 +57,7 @@ public sealed class SnapshotStateTests
         EtcdRestoreTests.AssertWhole(report);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_wrong_password_ends_the_run_at_once_and_the_right_one_resumes_it()
     {
         await using var fixture = new RestoreFixture(EtcdVersion.V35);

@@ -14,6 +14,7 @@ namespace Dr.Sources.Etcd.Tests.Recovery;
 
 /// <summary>flannel's networks, which no snapshot holds.</summary>
 [Collection(RestoreCollection.Name)]
+[Slow]
 public sealed class V2KeysTests(EtcdSourceFixture source)
 {
     private const string Config = "coreos.com/network/config";
@@ -27,7 +28,7 @@ public sealed class V2KeysTests(EtcdSourceFixture source)
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData("3.4", Traits = [Tier.Name, Tier.Slow])]
+    [InlineData("3.4")]
     [InlineData("3.5")]
     public async Task V2_keys_and_subnet_leases_are_restored_from_a_point_to_every_member(string number)
     {
@@ -73,7 +74,7 @@ public sealed class V2KeysTests(EtcdSourceFixture source)
         }
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task V2_keys_survive_a_lost_quorum_and_a_replaced_member_serves_them_too()
     {
         await using var fixture = new RestoreFixture(EtcdVersion.V35, $"extraArguments: [\"{V2Rule.Flag}\"]");

@@ -4,6 +4,7 @@ using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Runs;
 using Dr.Sources.MySql.Planning;
+using Dr.Testing;
 using Dr.Testing.Servers;
 using MySqlConnector;
 
@@ -33,7 +34,7 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
         _account = await _server.CreateUserAsync($"restorer_{_target}", ["ALL PRIVILEGES ON *.*"], Cancellation);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_run_stopped_in_each_of_its_steps_is_resumed_to_completion()
     {
         await _fixture.StopInEachStepAsync(Inventory, _source, Cancellation);

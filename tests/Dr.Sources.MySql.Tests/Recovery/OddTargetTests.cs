@@ -9,6 +9,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 
 /// <summary>Servers with unusual settings: the restore gives equal digests or a clear error.</summary>
 [Collection(nameof(DatabaseCollection))]
+[Slow]
 public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, SharedSamples samples) : IAsyncLifetime
 {
     private readonly DatabaseFixture _fixture = new();
@@ -23,7 +24,7 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
+    [InlineData(true)]
     public async Task Another_character_set_strict_modes_and_smaller_packets_change_nothing(bool isMySql)
     {
         var variables = new Dictionary<string, string>
@@ -129,7 +130,7 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
         Assert.Empty(await _origin.RowsAsync($"SHOW DATABASES LIKE '{back}'", cancellationToken: Cancellation));
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task Another_flavour_gets_the_same_rows()
     {
         const string collation = "ALTER DATABASE CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci";
@@ -146,7 +147,7 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
     [Theory]
     [InlineData(false, "ANSI_QUOTES,NO_BACKSLASH_ESCAPES,PIPES_AS_CONCAT,IGNORE_SPACE")]
     [InlineData(false, "STRICT_ALL_TABLES,NO_ZERO_DATE,NO_UNSIGNED_SUBTRACTION,PAD_CHAR_TO_FULL_LENGTH")]
-    [InlineData(true, "ANSI_QUOTES,NO_BACKSLASH_ESCAPES", Traits = [Tier.Name, Tier.Slow])]
+    [InlineData(true, "ANSI_QUOTES,NO_BACKSLASH_ESCAPES")]
     public async Task A_server_with_unusual_SQL_modes_is_captured_like_any_other(bool isMySql, string modes)
     {
         // why not the shared server: its other clients would get these SQL modes too
@@ -181,7 +182,7 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
+    [InlineData(true)]
     public async Task A_full_disk_is_an_error_and_the_run_keeps_its_claim_on_the_schema(bool isMySql)
     {
         const string large = "CREATE TABLE large AS SELECT seq AS id, REPEAT(MD5(seq), 30) AS v FROM seq_1_to_40000";
@@ -200,7 +201,7 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
         Assert.Contains("resume", error.Hint, StringComparison.Ordinal);
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_full_binary_log_disk_on_MySQL_fails_the_run_and_the_server_stays_up()
     {
         // why: aborting a write to a non-transactional table would stop the server too

@@ -12,6 +12,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 
 /// <summary>The target server is killed or frozen during a restore, and recovers sooner or later.</summary>
 [Collection(nameof(DatabaseCollection))]
+[Slow]
 public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples samples) : IAsyncLifetime
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(1);
@@ -33,7 +34,7 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
+    [InlineData(true)]
     public async Task The_restore_waits_for_a_restarted_server_and_loads_every_row_once(bool isMySql)
     {
         _target = isMySql
@@ -84,7 +85,7 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
         await ResumeAsync();
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_frozen_server_fails_the_run_and_resume_loads_every_row_once()
     {
         _target = await MariaDbServer.StartAsync(cancellationToken: Cancellation);
@@ -100,7 +101,7 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
         await ResumeAsync();
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_server_that_freezes_before_the_first_row_also_fails_the_run()
     {
         _target = await MariaDbServer.StartAsync(cancellationToken: Cancellation);
