@@ -226,7 +226,7 @@ public sealed class BackupTests : IDisposable
         var configuration = DrConfiguration.Read(_fixture.PathOf("dr.yaml"), _ => null);
         var environment = Unattended.At(_fixture.Folder, TimeProvider.System);
         using var catalogs = new ClusterCatalogs(configuration, environment);
-        var work = new BackupJob(configuration, environment, catalogs);
+        var work = new BackupJob(configuration, environment, catalogs, IdleQueue.Create());
         var dueAt = TimeProvider.System.GetUtcNow();
 
         var first = await Assert.ThrowsAsync<DrException>(BackUpAsync);

@@ -35,7 +35,7 @@ public sealed class NamespaceJobTests(SharedApiServer servers)
         await using (var service = await StartAsync(fixture))
         {
             service.Services.GetRequiredService<JobQueue>().RunNow(ClusterName.Parse("production"), JobKind.Backup);
-await UntilAsync(
+            await UntilAsync(
                 "the other namespace is pruned",
                 () => Task.FromResult(!File.Exists($"{fixture.Stored}/data/{old[..2]}/{old}"))
             );
@@ -53,7 +53,9 @@ await UntilAsync(
             "dr-restore run latest --inventory inventory.yaml --only volumes --yes --json"
         );
         Assert.Contains($"{fixture.Other}/media notRestored", VolumeFixture.Rows(partial));
-        var point = $"{(await fixture.RunAsync(0, "dr-restore list --json")).Json["points"]![0]!["id"]}";
+        var listed = (await fixture.RunAsync(0, "dr-restore list --json")).Json["points"]![0]!;
+        Assert.Equal($"{fixture.Other}/media", $"{listed["pending"]![0]}");
+        var point = $"{listed["id"]}";
         await fixture.RunAsync(0, $"dr-service hold production {point} --because test");
 
         restic.Release("media");

@@ -185,6 +185,76 @@ public sealed class NamespaceTests(SharedApiServer servers)
         Assert.Equal("two", await RestoreAsync(fixture, 0, "latest --at now"));
     }
 
+    [Fact, Slow]
+    public async Task A_namespace_that_is_in_no_point_continues_after_the_signing_key_was_replaced()
+    {
+        using var fixture = await VolumeFixture.StartAsync(servers);
+        await fixture.AddAsync("data");
+        await fixture.RunAsync(3, $"dr-service backup production --namespace {fixture.Space}");
+        await fixture.ShellAsync(
+            "mv signing.pub.pem old.pem; openssl genpkey -algorithm ed25519 >signing.key; openssl pkey -in signing.key -pubout >signing.pub.pem"
+        );
+        fixture.Programs.Reconfigure("trusted: [", "trusted: [old.pem, ");
+
+        await fixture.BackUpAsync();
+
+        await fixture.RunAsync(0, "dr-service prove production");
+    }
+
+    [Fact, Slow]
+    public async Task A_claim_that_is_newer_than_the_point_is_reported_and_an_undo_takes_the_files_from_before_the_deletion()
+    {
+        using var fixture = await StartWithObjectsAsync();
+        await fixture.AddAsync("data");
+        await fixture.BackUpAsync();
+        await fixture.ShellAsync("echo before >data/text");
+        var before = await fixture.RunAsync(0, $"dr-service backup production -n {fixture.Space} --json");
+        await fixture.DeleteAsync("pvc/data");
+        await fixture.DeleteAsync($"pv/{fixture.Space}-data");
+        await fixture.AddAsync("data");
+        await fixture.AddAsync("new");
+
+        var after = await fixture.RunAsync(3, $"dr-service backup production -n {fixture.Space} --json");
+        var restore =
+            $"dr-restore restore namespace/{fixture.Space} --kubeconfig {(await servers.GetAsync()).Kubeconfig} --dry-run --json";
+        var plan = (await fixture.RunAsync(0, $"{restore} --before-deletion")).Json["items"]!.AsArray();
+
+        Assert.Equal(["protection.partial production"], VolumeFixture.Codes(after.Json));
+        Assert.Contains(
+            plan,
+            item => $"{item!["name"]} {item["state"]}" == $"PersistentVolumeClaim/{fixture.Space}/new notRestored"
+        );
+        Assert.Equal(
+            $"{before.Json["snapshots"]![0]!["capturedAt"]}",
+            $"{plan.Single(item => $"{item!["part"]}" == "volumes")!["moment"]}"
+        );
+    }
+
+    [Fact, Slow]
+    public async Task Overwriting_a_claim_whose_files_the_point_lacks_is_degraded()
+    {
+        using var fixture = await StartWithObjectsAsync();
+        await fixture.AddAsync("data");
+        await fixture.AddAsync("lost");
+        await fixture.ShellAsync("rm -r lost");
+        await fixture.RunAsync(3, "dr-service backup production");
+
+        var result = await fixture.RunAsync(
+            3,
+            $"dr-restore restore pvc/lost -n {fixture.Space} --kubeconfig {(await servers.GetAsync()).Kubeconfig} --overwrite --yes --wait 0 --json"
+        );
+
+        Assert.Contains($"{fixture.Space}/lost notRestored", VolumeFixture.Rows(result));
+    }
+
+    private async Task<VolumeFixture> StartWithObjectsAsync()
+    {
+        var fixture = await VolumeFixture.StartAsync(servers);
+        fixture.Programs.Reconfigure("    volumes:\n      kubeconfig:", "    objects:\n      kubeconfig:");
+        fixture.Programs.Reconfigure("      directory: /", "    volumes:\n      directory: /");
+        return fixture;
+    }
+
     private static async Task<DateTimeOffset> CaptureAsync(VolumeFixture fixture) =>
         (DateTimeOffset)
             (await fixture.RunAsync(0, $"dr-service backup production --namespace {fixture.Space} --json")).Json["at"]!;

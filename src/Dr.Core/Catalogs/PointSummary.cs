@@ -26,6 +26,9 @@ public sealed record PointSummary(
     /// <inheritdoc cref="Manifests.RecoveryPoint.IsInterim"/>
     public bool IsInterim { get; init; }
 
+    /// <summary>The items that it lacks because their first capture had not ended.</summary>
+    public IReadOnlyList<string> Pending { get; init; } = [];
+
     internal static PointSummary Of(CatalogEntry entry)
     {
         var point = entry.Point;
@@ -46,6 +49,12 @@ public sealed record PointSummary(
         {
             Archived = entry.Archived,
             IsInterim = point.IsInterim,
+            Pending =
+            [
+                .. point
+                    .Manifest.Findings.Where(finding => PointGaps.PendingSource(finding) is not null)
+                    .Select(finding => finding.Subject),
+            ],
         };
     }
 }

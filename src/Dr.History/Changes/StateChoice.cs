@@ -96,6 +96,15 @@ public sealed class StateChoice(
         if (deletions.MinBy(change => change.Time) is not { } deletion)
         {
             var newest = await NewestAsync(PointSelector.Latest, needed, cancellationToken);
+            // A claim that was created again has captures from after its deletion. A point that is named does not get those.
+            if (beforeDeletion && needed.Contains(RestoreParts.Volumes))
+            {
+                newest = await NewestAsync($"{newest.Point.Id}", needed, cancellationToken) with
+                {
+                    Choice = newest.Choice,
+                };
+            }
+
             return beforeDeletion ? WithShortfall(newest, needed, Unstored) : newest;
         }
 

@@ -100,7 +100,8 @@ public sealed class ChildProcess(IReadOnlyList<string> arguments, TimeProvider c
     private async Task FeedAsync(Process process, CancellationToken cancellationToken)
     {
         var pipe = process.StandardInput.BaseStream;
-        var buffer = new byte[1 << 17];
+        // The capacity of a pipe, and below the size of the large object heap.
+        var buffer = new byte[1 << 16];
         for (int read; (read = await Input.ReadAsync(buffer, cancellationToken)) > 0; )
         {
             if (!await TryAsync(() => pipe.WriteAsync(buffer.AsMemory(0, read), cancellationToken)))

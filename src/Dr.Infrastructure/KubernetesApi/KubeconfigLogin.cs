@@ -2,9 +2,11 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Dr.Errors;
 using Dr.Infrastructure.Files;
-using k8s;
 using k8s.Authentication;
 using k8s.KubeConfigModels;
+using YamlDotNet.Core;
+using YamlDotNet.Serialization;
+using YamlDotNet.Serialization.NamingConventions;
 
 namespace Dr.Infrastructure.KubernetesApi;
 
@@ -195,8 +197,8 @@ internal sealed class KubeconfigLogin
         {
             var text = await File.ReadAllTextAsync(file, cancellationToken);
             return (
-                KubernetesYaml.Deserialize<K8SConfiguration>(text) ?? throw Failure(file, "it is empty"),
-                KubernetesYaml.Deserialize<KubeconfigExtras>(text) ?? new KubeconfigExtras()
+                Parse<K8SConfiguration>(text) ?? throw Failure(file, "it is empty"),
+                Parse<KubeconfigExtras>(text) ?? new KubeconfigExtras()
             );
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -209,6 +211,14 @@ internal sealed class KubeconfigLogin
             throw Failure(file, "it is not valid kubeconfig YAML");
         }
     }
+
+    // KubernetesYaml would load every type of its library, which takes tens of megabytes.
+    private static T? Parse<T>(string text) =>
+        new DeserializerBuilder()
+            .WithNamingConvention(CamelCaseNamingConvention.Instance)
+            .IgnoreUnmatchedProperties()
+            .Build()
+            .Deserialize<T>(new MergingParser(new Parser(new StringReader(text))));
 
     private ClusterException Wrong(string reason, string? hint = null) =>
         Failure(_file, $"context {_context}: {reason}", hint);

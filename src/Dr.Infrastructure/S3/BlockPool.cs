@@ -7,15 +7,28 @@ internal sealed class BlockPool
 {
     public const int BlockSize = 1 << 20;
     private const int KeptBlocks = 48;
-    private readonly ConcurrentBag<byte[]> _free = [];
 
-    public byte[] Rent() => _free.TryTake(out var block) ? block : GC.AllocateUninitializedArray<byte>(BlockSize);
+    // Weak, so that a store which stays open does not keep the blocks of its largest upload.
+    private readonly ConcurrentBag<WeakReference<byte[]>> _free = [];
+
+    public byte[] Rent()
+    {
+        while (_free.TryTake(out var reference))
+        {
+            if (reference.TryGetTarget(out var block))
+            {
+                return block;
+            }
+        }
+
+        return GC.AllocateUninitializedArray<byte>(BlockSize);
+    }
 
     public void Return(byte[] block)
     {
         if (_free.Count < KeptBlocks)
         {
-            _free.Add(block);
+            _free.Add(new(block));
         }
     }
 }

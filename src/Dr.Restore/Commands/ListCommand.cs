@@ -177,6 +177,10 @@ internal sealed class ListCommand : DrCommand
         {
             yield return "interim: volumes were still being copied";
         }
+        else if (point.Pending.Count > 0)
+        {
+            yield return $"lacks {HumanText.Count(point.Pending.Count, "volume")} whose first copy had not ended";
+        }
 
         if (point.Held)
         {

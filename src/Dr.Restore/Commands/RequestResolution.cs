@@ -7,7 +7,9 @@ using Dr.History.Undo;
 using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
+using Dr.Recovery;
 using Dr.Segments;
+using Dr.Sources.Volumes.Format;
 
 namespace Dr.Restore.Commands;
 
@@ -43,11 +45,29 @@ internal sealed class RequestResolution(
             Resolved = objects is null ? null : await objects.ResolveAsync(source, cancellationToken),
         };
         // Claims that went with the selection need a point with their files.
-        return (
-            resolved,
-            resolved.Parts.SequenceEqual(request.Parts) ? source : await OpenAsync(resolved, objects, cancellationToken)
-        );
+        source = resolved.Parts.SequenceEqual(request.Parts)
+            ? source
+            : await OpenAsync(resolved, objects, cancellationToken);
+        return (resolved, source with { Lacking = [.. source.Lacking, .. ClaimsWithoutObjects(request, source)] });
     }
+
+    // Files are restored through their claims, and without stored changes only a point has those.
+    private static IEnumerable<RestoreItem> ClaimsWithoutObjects(
+        TargetedRequest request,
+        RestoreSource.FromPoint source
+    ) =>
+        from snapshot in VolumesFacts.Of(source.Point.Manifest).Snapshots
+        where snapshot.IsOfNewClaim && !source.Replays.ContainsKey(RestoreParts.Objects)
+        let claim = $"PersistentVolumeClaim/{snapshot.Name}"
+        where
+            request.Items.Any(item =>
+                item.Name == claim
+                || item.Name.Equals($"namespace/{snapshot.Name.Split('/')[0]}", StringComparison.OrdinalIgnoreCase)
+            )
+        select new RestoreItem(RestoreParts.Objects, claim).AtBest(
+            ItemState.NotRestored,
+            $"it is newer than the point, so only its files are stored; restore them with `dr-restore run latest --at TIME --inventory FILE --only volumes --select {claim}`"
+        );
 
     private async Task<RestoreSource.FromPoint> OpenAsync(
         TargetedRequest request,

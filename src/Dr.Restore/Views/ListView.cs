@@ -49,7 +49,8 @@ internal sealed record ListedPoint(
     IReadOnlyList<string> Gaps,
     IReadOnlyList<string> Missing,
     bool Archived,
-    bool Interim
+    bool Interim,
+    IReadOnlyList<string> Pending
 )
 {
     public static ListedPoint Of(PointSummary point, KnownHolds holds) =>
@@ -66,7 +67,8 @@ internal sealed record ListedPoint(
             point.Gaps,
             point.Missing,
             point.Archived is not null,
-            point.IsInterim
+            point.IsInterim,
+            point.Pending
         );
 
     // All keys may be in escrow, or their hosts may have been down. The list must show this to a user who needs the keys.

@@ -77,6 +77,7 @@ internal sealed class BackupCommand : DrCommand
             return await NamespaceReport.RunAsync(
                 invocation,
                 composition,
+                cluster.Continuous is not null,
                 spaces,
                 invocation.Value(_accept) ?? [],
                 cancellationToken

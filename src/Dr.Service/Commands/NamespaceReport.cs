@@ -4,6 +4,7 @@ using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Sources;
+using Dr.Modules.Topology;
 using Dr.Segments;
 using Dr.Service.Backups;
 using Dr.Sources.Volumes.Capture;
@@ -25,6 +26,7 @@ internal sealed record NamespaceReport(
     public static async Task<ErrorCode?> RunAsync(
         Invocation invocation,
         BackupComposition composition,
+        bool isContinuous,
         string[] spaces,
         string[] accepted,
         CancellationToken cancellationToken
@@ -47,9 +49,9 @@ internal sealed record NamespaceReport(
         var report = await invocation.WithProgressAsync(async progress =>
         {
             var (context, _) = await composition.ReadContextAsync(progress, cancellationToken);
-            return Of(context, await new ManualCaptures(context).RunAsync(spaces, cancellationToken));
+            return Of(context, isContinuous, await new ManualCaptures(context).RunAsync(spaces, cancellationToken));
         });
-        invocation.Write(report, report.Show);
+        invocation.Write(report, console => report.Show(console, isContinuous));
         if (report.Findings.Any(finding => finding.IsDamage))
         {
             return ErrorCode.Damaged;
@@ -58,7 +60,11 @@ internal sealed record NamespaceReport(
         return report.Findings.Any(finding => finding.IsDegrading) ? ErrorCode.Degraded : null;
     }
 
-    private static NamespaceReport Of(SourceContext context, IReadOnlyList<NamespaceCapture> captures)
+    private static NamespaceReport Of(
+        SourceContext context,
+        bool isContinuous,
+        IReadOnlyList<NamespaceCapture> captures
+    )
     {
         if (captures.All(capture => capture.Failure is not null))
         {
@@ -66,14 +72,14 @@ internal sealed record NamespaceReport(
         }
 
         var findings = captures.SelectMany(capture => capture.AllFindings()).ToList();
-        if (!context.Recent.Any(point => point.Sources.Contains(VolumesFacts.Source)))
+        if (FindWhyPointIsNeeded(context, isContinuous, captures) is { } why)
         {
             findings.Add(
                 new Finding(
                     Severity.Warning,
                     Codes.Protection.Partial,
                     $"{context.Cluster}",
-                    "a restore starts from a point with volumes, and no recent point has them",
+                    why,
                     $"run `dr-service backup {context.Cluster}` before you change anything"
                 )
             );
@@ -88,7 +94,30 @@ internal sealed record NamespaceReport(
         );
     }
 
-    private void Show(IAnsiConsole console)
+    private static string? FindWhyPointIsNeeded(
+        SourceContext context,
+        bool isContinuous,
+        IReadOnlyList<NamespaceCapture> captures
+    )
+    {
+        if (context.Recent.FirstOrDefault(point => point.Sources.Contains(VolumesFacts.Source)) is not { } newest)
+        {
+            return "a restore starts from a point with volumes, and no recent point has them";
+        }
+
+        var claims = captures
+            .SelectMany(capture => capture.Snapshots())
+            .Where(snapshot => !snapshot.IsUnbound())
+            .Select(snapshot => snapshot.Name);
+        return
+            !isContinuous
+            && newest.Sources.Contains(RestoreParts.Objects)
+            && claims.Except(VolumesFacts.KnownTo(newest.Manifest)).ToList() is [_, ..] added
+            ? $"`dr-restore restore` needs a point with the claim, and the newest lacks {string.Join(", ", added)}"
+            : null;
+    }
+
+    private void Show(IAnsiConsole console, bool isContinuous)
     {
         console.Facts([
             ("cluster", $"{Cluster}"),
@@ -97,13 +126,16 @@ internal sealed record NamespaceReport(
         ]);
         console.Findings(Findings);
         console.WriteLine();
-        console.WriteLine("To return to these files, stop the pods that use them, and run:");
-        foreach (var space in Namespaces)
-        {
-            console.WriteLine(
-                $"  dr-restore restore namespace/{space} --at {RestoreMoment.Text(At)} --overwrite --cluster {Cluster}"
-            );
-        }
+        // Without stored changes, the other objects of a namespace would go back to the last point.
+        var items = isContinuous
+            ? Namespaces.Select(space => $"namespace/{space}")
+            : Snapshots.Where(snapshot => !snapshot.IsUnbound()).Select(snapshot => $"pvc/{snapshot.Name}");
+        console.WriteLine(
+            $"To return to these files{(isContinuous ? " and objects" : "")}, stop the pods that use them, and run:"
+        );
+        console.WriteLine(
+            $"  dr-restore restore {string.Join(' ', items)} --at {RestoreMoment.Text(At)} --overwrite --cluster {Cluster}"
+        );
     }
 
     private static string Describe(VolumeSnapshot snapshot) =>

@@ -112,7 +112,13 @@ internal sealed class LaterCaptures(CaptureQuery query)
 
     private VolumesFacts ComposeFacts()
     {
-        var added = _taken.Values.Select(taken => WithPassword(taken.Volume.Snapshot, taken.Capture)!);
+        var known = VolumesFacts.KnownTo(_point.Manifest);
+        var added = _taken.Values.Select(taken =>
+            WithPassword(taken.Volume.Snapshot, taken.Capture)! with
+            {
+                IsOfNewClaim = !known.Contains(taken.Volume.Name),
+            }
+        );
         var found = _taken
             .Values.Select(taken => WithPassword(taken.Volume.Unaccepted, taken.Capture))
             .OfType<VolumeSnapshot>();

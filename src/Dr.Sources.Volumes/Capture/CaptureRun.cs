@@ -85,6 +85,7 @@ internal sealed class CaptureRun(
     )
     {
         var password = ResticPassword.Derive(_storage);
+        var isLost = copy.Repository is null && failure is IntegrityException or KeyException;
         var capture = new NamespaceCapture
         {
             Id = RecoveryPointId.New(_startedAt, earlier is [var newest, ..] ? newest.Id : null, context.Random),
@@ -95,16 +96,18 @@ internal sealed class CaptureRun(
             CompletedAt = CaptureEntry.Truncate(context.Clock.GetUtcNow()),
             PreviousAt = earlier.FirstOrDefault(entry => entry.Kind != CaptureKind.Failed)?.StartedAt,
             Repository = copy.Repository,
-            PasswordId = ResticPassword.IdOf(password),
-            SealedPassword = ResticPassword.Seal(password, _storage.Recipients, context.Random),
+            PasswordId = copy.PasswordHolder?.PasswordId ?? ResticPassword.IdOf(password),
+            SealedPassword =
+                copy.PasswordHolder?.SealedPassword
+                ?? ResticPassword.Seal(password, _storage.Recipients, context.Random),
             Volumes =
             [
                 .. results
                     .OrderBy(result => result.Name, StringComparer.Ordinal)
-                    .Select(result => result.ToCaptured(context.Cluster)),
+                    .Select(result => result.ToCaptured(context.Cluster, isLost)),
             ],
             Findings = copy.Findings,
-            IsRepositoryLost = copy.Repository is null && failure is IntegrityException or KeyException,
+            IsRepositoryLost = isLost,
             Failure = failure,
         };
         await CaptureLog.CommitAsync(_storage, capture, cancellationToken);

@@ -82,8 +82,9 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
         && Wanted.CopiesDatabases
         && Scan.HasChanged(found.Engine, found.Path);
 
-    public CapturedVolume ToCaptured(ClusterName cluster) =>
-        new(Name, Wanted.Volume.Uid, Snapshot, [.. Findings(cluster)])
+    /// <param name="isLost">No point will name its snapshot.</param>
+    public CapturedVolume ToCaptured(ClusterName cluster, bool isLost = false) =>
+        new(Name, Wanted.Volume.Uid, Snapshot, [.. Findings(cluster, isLost)])
         {
             Unaccepted = Unaccepted,
             LeftOut = WhyLeftOut(),
@@ -98,7 +99,7 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
             _ => "it is released, and its directory or node is gone",
         };
 
-    private IEnumerable<Finding> Findings(ClusterName cluster)
+    private IEnumerable<Finding> Findings(ClusterName cluster, bool isLost)
     {
         var name = Name;
         if (Anomaly is { } anomaly)
@@ -115,7 +116,7 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
         {
             var state =
                 Fresh is not null ? "is incomplete in this point"
-                : Snapshot is { } stale
+                : Snapshot is { } stale && !isLost
                     ? $"was not copied, so this point has its snapshot of {HumanText.Time(stale.CapturedAt)}"
                 : "is not in this point";
             yield return FirstLineUnsealed(

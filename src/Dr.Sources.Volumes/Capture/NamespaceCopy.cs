@@ -26,6 +26,9 @@ internal sealed class NamespaceCopy(
     /// <summary>Null until the repository has been opened.</summary>
     public string? Repository { get; private set; }
 
+    /// <summary>The last capture, if this one has not opened the repository: its password still applies.</summary>
+    public NamespaceCapture? PasswordHolder => Repository is null ? last : null;
+
     /// <summary>About the repository.</summary>
     public List<Finding> Findings { get; } = [];
 
@@ -145,7 +148,7 @@ internal sealed class NamespaceCopy(
 
     private async Task<string> SetUpAsync(LocalRestic restic, CancellationToken cancellationToken)
     {
-        var setup = new ResticSetup(options.Tools, _storage, restic);
+        var setup = new ResticSetup(options.Tools, _storage, restic) { Capture = last };
         if (await restic.Files.FindSizeAsync(ResticFile.Configuration, cancellationToken) is null)
         {
             await setup.CreateAsync(cancellationToken);

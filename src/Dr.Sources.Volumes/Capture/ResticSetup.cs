@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Dr.Errors;
 using Dr.Modules.Sources;
 using Dr.Sources.Volumes.Format;
@@ -12,6 +13,9 @@ internal sealed class ResticSetup(VolumeTools tools, SourceStorage storage, Loca
 {
     private readonly ResticWriter _writer = new(storage.Store, restic.Files);
     private readonly ResticKeys _keys = new(tools.Random, tools.Clock);
+
+    /// <summary>The last capture that has used the repository, whose password no point may have; null if none is known.</summary>
+    public NamespaceCapture? Capture { get; init; }
 
     /// <summary>Adds the password of a new signing key to a repository that exists.</summary>
     /// <exception cref="DrException">This machine cannot open the repository.</exception>
@@ -39,18 +43,19 @@ internal sealed class ResticSetup(VolumeTools tools, SourceStorage storage, Loca
             return result.Succeeded ? null : throw restic.Failure("read the configuration", result);
         }
 
-        var points = (await storage.Catalog().ListAsync(cancellationToken))
-            .Points.Select(entry => entry.Point)
-            .Where(point =>
-                VolumesFacts
-                    .Of(point.Manifest)
-                    .Snapshots.Any(snapshot => snapshot.Repository == restic.Files.Repository)
-            );
-        return await ResticPassword.FindAsync(storage, points, cancellationToken)
-            ?? throw new KeyException(
-                $"cannot open {restic.Files.Description}: its password belongs to another signing key, and no identity here opens a point that holds it",
-                "list the old public key under signing.trusted and an identity of the earlier points under identities, for one backup"
-            );
+        await foreach (var password in EarlierPasswordsAsync(cancellationToken).OfType<string>())
+        {
+            var old = new LocalRestic(tools, restic.Program, restic.Files, password);
+            if ((await old.ReadAsync(["cat", "config"], null, cancellationToken)).Succeeded)
+            {
+                return password;
+            }
+        }
+
+        throw new KeyException(
+            $"cannot open {restic.Files.Description}: its password belongs to another signing key, and no identity here opens a point that holds it",
+            "list the old public key under signing.trusted and an identity of the earlier points under identities, for one backup"
+        );
     }
 
     /// <summary>Call it if the repository has no configuration.</summary>
@@ -83,6 +88,19 @@ internal sealed class ResticSetup(VolumeTools tools, SourceStorage storage, Loca
         var master = _keys.NewMasterKey();
         await _writer.PutAsync(ResticFile.Keys, _keys.NewKeyFile(master, restic.Password), cancellationToken);
         await _writer.PutAsync(ResticFile.Config, _keys.NewConfiguration(master), cancellationToken);
+    }
+
+    // Null for each that no identity of this machine opens.
+    private async IAsyncEnumerable<string?> EarlierPasswordsAsync(
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        yield return Capture is null ? null : ResticPassword.Find(storage, Capture);
+        var points = (await storage.Catalog().ListAsync(cancellationToken)).Points.Select(entry => entry.Point);
+        foreach (var same in points.GroupBy(point => VolumesFacts.Of(point.Manifest).PasswordId))
+        {
+            yield return await ResticPassword.FindAsync(storage, same, cancellationToken);
+        }
     }
 
     private async Task RemoveAsync(ResticFile key, CancellationToken cancellationToken)

@@ -126,9 +126,10 @@ internal sealed class VolumeSource(
             .Concat(last.PasswordId == facts.PasswordId ? last.Snapshots.Select(snapshot => snapshot.Repository) : []);
         foreach (var repository in byRepository.Select(same => same.Key).Except(opened))
         {
-            await new ResticSetup(options.Tools, _storage, restics.Open(repository)).AddPasswordAsync(
-                cancellationToken
-            );
+            await new ResticSetup(options.Tools, _storage, restics.Open(repository))
+            {
+                Capture = captures.Find(capture => capture.Repository == repository),
+            }.AddPasswordAsync(cancellationToken);
         }
 
         // A large repository takes long to list, and the point that follows checks it.

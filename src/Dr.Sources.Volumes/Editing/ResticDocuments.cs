@@ -99,33 +99,25 @@ internal sealed class ResticDocuments(ResticReader reader, ResticWriter writer)
     {
         foreach (var index in indexes.TakeWhile(_ => !_trees.ContainsKey(id)).Where(_indexes.Add))
         {
-            using var document = JsonDocument.Parse(await reader.ReadAsync(index, cancellationToken));
-            if (document.RootElement.GetProperty("packs") is { ValueKind: JsonValueKind.Array } packs)
+            foreach (var pack in await reader.ReadIndexAsync(index, cancellationToken))
             {
-                foreach (var pack in packs.EnumerateArray())
-                {
-                    AddTrees(pack);
-                }
+                AddTrees(pack);
             }
         }
 
         return _trees.GetValueOrDefault(id);
     }
 
-    private void AddTrees(JsonElement pack)
+    private void AddTrees(IndexedPack pack)
     {
-        var file = new ResticFile(ResticFile.Data, $"{pack.GetProperty("id")}");
-        foreach (var blob in pack.GetProperty("blobs").EnumerateArray())
+        foreach (var blob in pack.Blobs.Where(blob => blob.Type == TreeBlob))
         {
-            if (blob.GetProperty("type").ValueEquals(TreeBlob))
-            {
-                _trees[$"{blob.GetProperty("id")}"] = new StoredBlob(
-                    file,
-                    blob.GetProperty("offset").GetInt64(),
-                    blob.GetProperty("length").GetInt64(),
-                    blob.TryGetProperty("uncompressed_length", out _)
-                );
-            }
+            _trees[blob.Id] = new StoredBlob(
+                new(ResticFile.Data, pack.Id),
+                blob.Offset,
+                blob.Length,
+                blob.UncompressedLength > 0
+            );
         }
     }
 

@@ -37,6 +37,10 @@ public sealed record VolumeSnapshot
     /// <summary>For a restore: the password from its capture, encrypted with age, if the point has another. Otherwise null.</summary>
     public string? SealedPassword { get; init; }
 
+    /// <summary>For a restore: it is from a later capture, and the point does not know its claim.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsOfNewClaim { get; init; }
+
     /// <summary>Of the names, sizes, times and inodes of its files, if none changed during the copy. Otherwise null.</summary>
     public string? ListingDigest { get; init; }
 

@@ -57,6 +57,13 @@ public sealed record VolumesFacts(IReadOnlyList<VolumeSnapshot> Snapshots, int N
             .Where(other => other.Name != snapshot.Name && HomesOf(other).Intersect(HomesOf(snapshot)).Any())
             .Select(other => other.Name);
 
+    /// <summary>The volumes that existed when a point was taken, with or without a snapshot, among the subjects of other findings.</summary>
+    public static HashSet<string> KnownTo(Manifest manifest) =>
+        [
+            .. Of(manifest).Snapshots.Select(snapshot => snapshot.Name),
+            .. manifest.Findings.Select(finding => finding.Subject),
+        ];
+
     /// <summary>Without snapshots if the point lacks the source.</summary>
     /// <exception cref="Errors.IntegrityException">The facts cannot be read.</exception>
     public static VolumesFacts Of(Manifest manifest) =>

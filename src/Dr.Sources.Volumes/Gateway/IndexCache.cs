@@ -23,9 +23,7 @@ internal sealed class IndexCache(string state, ClusterName cluster, string repos
         }
 
         await using var stored = await download();
-        using var buffer = new MemoryStream();
-        await stored.CopyToAsync(buffer, cancellationToken);
-        content = buffer.ToArray();
+        content = await ResticFiles.ReadAllAsync(stored, cancellationToken);
         IgnoreDiskErrors(() =>
         {
             // The mode applies only to the last directory of a path.

@@ -98,4 +98,12 @@ internal sealed class ResticFiles(IObjectReader reader, StoreLayout layout, stri
         var start = (int)Math.Min(offset, content.Length);
         return new MemoryStream(content, start, (int)Math.Min(count ?? content.Length, content.Length - start));
     }
+
+    /// <summary>Reads a file that fits into memory.</summary>
+    public static async Task<byte[]> ReadAllAsync(Stream stored, CancellationToken cancellationToken)
+    {
+        using var buffer = new MemoryStream();
+        await stored.CopyToAsync(buffer, cancellationToken);
+        return buffer.Length == buffer.Capacity ? buffer.GetBuffer() : buffer.ToArray();
+    }
 }

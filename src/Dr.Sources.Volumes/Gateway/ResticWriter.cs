@@ -14,7 +14,7 @@ internal sealed class ResticWriter(IObjectStore store, ResticFiles files)
     /// <summary>The upload of a file of this size takes noticeable time and memory.</summary>
     public const int LargeFile = 4 << 20;
 
-    private const int CopySize = 1 << 17;
+    private const int CopySize = 1 << 16;
     private const int MaxUnverified = 3;
 
     // An S3 store holds 5 MiB of each upload in memory, and many namespaces may be copied at once.

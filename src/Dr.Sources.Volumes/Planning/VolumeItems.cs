@@ -12,22 +12,21 @@ internal static class VolumeItems
 
     public static IEnumerable<RestoreItem> Plan(RestorePlan plan, RestoreSource.FromPoint source)
     {
-        if (plan.Volumes is not { } volumes)
-        {
-            return plan.Claims is null ? [new(Part, Part)] : [];
-        }
         var facts = VolumesFacts.Of(source.Point.Manifest);
         var captured = facts.Snapshots.Select(snapshot => snapshot.Name);
-        var restored = volumes.Destinations().Select(target => target.Snapshot.Name).ToList();
+
         var absent = source
             .Findings.Where(finding =>
                 finding.Code is Codes.Volumes.NotCaptured or Codes.Volumes.Pending or Codes.Volumes.NotProtected
             )
             .ExceptBy(captured, finding => finding.Subject)
-            .Where(finding =>
-                plan.Claims is null
-                && VolumeSelection.IsRequested(plan.Inventory.RequiredVolumes, finding.Subject, null)
-            );
+            .Where(finding => IsRequested(plan, finding.Subject))
+            .Select(finding => NotWritten(plan, finding));
+        if (plan.Volumes is not { } volumes)
+        {
+            return plan.Claims is null ? [new(Part, Part)] : absent;
+        }
+        var restored = volumes.Destinations().Select(target => target.Snapshot.Name).ToList();
         return
         [
             .. volumes
@@ -36,7 +35,8 @@ internal static class VolumeItems
             .. volumes.Homeless.Select(snapshot =>
                 NotRestored(snapshot.Name, $"no host of the inventory replaces its node {snapshot.Node}")
             ),
-            .. volumes.Skipped.Concat(absent).Select(finding => NotWritten(plan, finding)),
+            .. volumes.Skipped.Select(finding => NotWritten(plan, finding)),
+            .. absent,
         ];
     }
 
@@ -64,6 +64,13 @@ internal static class VolumeItems
     /// <summary>Whether a finding says that a volume keeps its surviving files, as requested.</summary>
     public static bool IsSurvival(Finding finding) =>
         finding is { IsDegrading: false, Code: Codes.Volumes.Kept or Codes.Volumes.Reattached };
+
+    // The part that creates a claim reports that it has no files.
+    private static bool IsRequested(RestorePlan plan, string name) =>
+        plan.Claims is { } claims
+            ? !plan.Inventory.RequiredVolumes.KeepsFiles
+                && claims.Any(claim => claim.Captured == name && claim.Binding == ClaimBinding.Exists)
+            : VolumeSelection.IsRequested(plan.Inventory.RequiredVolumes, name, null);
 
     private static Finding? CauseOf(RestoreReport report, string name) =>
         report.OutcomeFindings.LastOrDefault(finding => finding.Subject == name && finding.IsDegrading)

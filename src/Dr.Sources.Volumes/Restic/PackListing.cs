@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Dr.Sources.Volumes.Gateway;
 using Dr.Stores;
 
@@ -35,16 +34,10 @@ internal sealed class PackListing(LocalRestic restic, IObjectStore store)
     public async Task<Dictionary<string, long>> ReadIndexAsync(ResticFile index, CancellationToken cancellationToken)
     {
         var reader = await restic.ReaderAsync(cancellationToken);
-        using var document = JsonDocument.Parse(await reader.ReadAsync(index, cancellationToken));
-        return document.RootElement.GetProperty("packs") is not { ValueKind: JsonValueKind.Array } packs
-            ? []
-            : (
-                from pack in packs.EnumerateArray()
-                from blob in pack.GetProperty("blobs").EnumerateArray()
-                group blob.GetProperty("offset").GetInt64() + blob.GetProperty("length").GetInt64() by pack.GetProperty(
-                        "id"
-                    )
-                    .GetString()!
-            ).ToDictionary(ends => ends.Key, ends => ends.Max());
+        var ends =
+            from pack in await reader.ReadIndexAsync(index, cancellationToken)
+            from blob in pack.Blobs
+            group blob.Offset + blob.Length by pack.Id;
+        return ends.ToDictionary(ofPack => ofPack.Key, ofPack => ofPack.Max());
     }
 }

@@ -65,4 +65,17 @@ internal static class ResticPassword
             return null;
         }
     }
+
+    /// <summary>Null if no identity of this machine opens it.</summary>
+    public static string? Find(SourceStorage storage, NamespaceCapture capture)
+    {
+        try
+        {
+            return storage.Opening().OpenSecret(Convert.FromBase64String(capture.SealedPassword));
+        }
+        catch (KeyException)
+        {
+            return null;
+        }
+    }
 }

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dr.Errors;
 using Dr.Randomness;
@@ -11,6 +12,11 @@ internal sealed class ResticReader(ResticFiles files, ResticCipher cipher)
 {
     // The first byte of a compressed snapshot or index.
     private const byte Compressed = 2;
+
+    private static readonly JsonSerializerOptions s_index = new()
+    {
+        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
+    };
 
     public ResticFiles Files => files;
 
@@ -29,12 +35,24 @@ internal sealed class ResticReader(ResticFiles files, ResticCipher cipher)
             : throw restic.Failure("read the master key", result);
     }
 
-    /// <summary>The JSON of an index or a snapshot.</summary>
+    /// <summary>The JSON of a snapshot.</summary>
     /// <exception cref="DrException">The store failed, or the file is damaged.</exception>
     public async Task<byte[]> ReadAsync(ResticFile file, CancellationToken cancellationToken)
     {
         var content = await DecryptAsync(file, 0, null, cancellationToken);
         return content[0] == Compressed ? Decompress(content[1..]) : content;
+    }
+
+    /// <summary>The packs of an index. Its JSON has several megabytes, so it is parsed as a stream.</summary>
+    /// <exception cref="DrException">The store failed, or the file is damaged.</exception>
+    public async Task<IReadOnlyList<IndexedPack>> ReadIndexAsync(ResticFile index, CancellationToken cancellationToken)
+    {
+        var content = await DecryptAsync(index, 0, null, cancellationToken);
+        await using Stream json =
+            content[0] == Compressed
+                ? new DecompressionStream(new MemoryStream(content, 1, content.Length - 1))
+                : new MemoryStream(content);
+        return (await JsonSerializer.DeserializeAsync<IndexDocument>(json, s_index, cancellationToken))?.Packs ?? [];
     }
 
     /// <exception cref="DrException">The store failed, or the blob is damaged.</exception>
@@ -55,9 +73,8 @@ internal sealed class ResticReader(ResticFiles files, ResticCipher cipher)
     )
     {
         await using var stored = await files.OpenAsync(file, offset, count, cancellationToken);
-        using var content = new MemoryStream();
-        await stored.CopyToAsync(content, cancellationToken);
-        return cipher.Open(content.ToArray()) ?? throw Damaged($"{file} is damaged");
+        return cipher.Open(await ResticFiles.ReadAllAsync(stored, cancellationToken))
+            ?? throw Damaged($"{file} is damaged");
     }
 
     private static byte[] Decompress(byte[] content)
@@ -67,7 +84,14 @@ internal sealed class ResticReader(ResticFiles files, ResticCipher cipher)
         frames.CopyTo(plain);
         return plain.ToArray();
     }
+
+    private sealed record IndexDocument(IReadOnlyList<IndexedPack>? Packs);
 }
+
+internal sealed record IndexedPack(string Id, IReadOnlyList<IndexedBlob> Blobs);
+
+/// <param name="UncompressedLength">0 if it is not compressed.</param>
+internal sealed record IndexedBlob(string Id, string Type, long Offset, long Length, long UncompressedLength);
 
 /// <summary>Where an index says that a blob is.</summary>
 internal sealed record StoredBlob(ResticFile Pack, long Offset, long Length, bool IsCompressed);

@@ -63,7 +63,7 @@ public sealed class JobRunTests : IDisposable
     {
         var dueAt = _fixture.Points.Clock.GetUtcNow();
         await _fixture.Points.PointAsync(new BytesSource("etcd", ("a", [1])));
-        var backup = new BackupJob(_configuration, _environment, _catalogs);
+        var backup = new BackupJob(_configuration, _environment, _catalogs, IdleQueue.Create());
 
         await Assert.ThrowsAsync<LeaseHeldException>(() =>
             backup.DoAsync(_configuration.Clusters[0], dueAt, _fixture.Points.Silent, CancellationToken.None)

@@ -183,7 +183,7 @@ public sealed class QueueTests : IDisposable
         using var storage = new InMemoryStorage();
         var queue = new JobQueue(new BackgroundJobClient(storage), storage, TimeProvider.System);
         var (cluster, now) = (ClusterName.Parse("production"), DateTimeOffset.UtcNow);
-        var queues = JobSlots.ByQueues(new ServiceOptions())[^1].Queues;
+        var queues = JobSlots.ByQueues(new ServiceOptions(), hasVolumes: false)[^1].Queues;
         queue.Add(new JobItem(cluster, JobKind.Drill, now.AddHours(-2)));
         queue.Add(new JobItem(cluster, JobKind.Prove, now));
 

@@ -69,5 +69,5 @@ public sealed class ReleasedJobTests
     [InlineData("Prove", "proofs")]
     [InlineData("Drill", "rehearsals")]
     public void A_stored_job_kind_keeps_its_name_and_its_queue(string kind, string queue) =>
-        Assert.Equal(queue, JobQueue.QueueOf(Enum.Parse<JobKind>(kind)));
+        Assert.Equal(queue, JobQueue.QueueOf(new JobItem(default, Enum.Parse<JobKind>(kind), default)));
 }
