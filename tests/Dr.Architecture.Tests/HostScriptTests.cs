@@ -140,7 +140,7 @@ public sealed partial class HostScriptTests
             .. OfShell.Split(' '),
             .. OfEveryHost.Split(' '),
             .. OfKubeadmShell.Split(' '),
-            OfNodeRestic,
+            .. OfNodeRestic.Split(' '),
             OfMySqlLogin,
             OfSqliteScript,
             .. OfFileScan.Split(' '),

@@ -39,7 +39,7 @@ public sealed class StoredNameTests
     [Fact]
     public void Job_kinds_keep_their_stored_names() =>
         Assert.Equal(
-            ["Backup", "Verify", "Prove", "Prune", "Check", "Drill"],
+            ["Backup", "Verify", "Prove", "Prune", "Check", "Drill", "Volumes"],
             Enum.GetValues<JobKind>().Select(kind => kind.StoredName())
         );
 

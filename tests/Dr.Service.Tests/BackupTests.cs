@@ -90,8 +90,8 @@ public sealed class BackupTests : IDisposable
 
         var backup = await RunAsync("backup", "production", "--json");
 
-        // two seconds for two MiB, less a burst of a tenth; without a limit that clock does not advance
-        Assert.InRange(backup.Json["seconds"]!.GetValue<double>(), 1.8, 2.2);
+        // two seconds to write two MiB and two to read them back, less the bursts; without a limit that clock does not advance
+        Assert.InRange(backup.Json["seconds"]!.GetValue<double>(), 3.6, 4.2);
     }
 
     [Fact]

@@ -247,6 +247,61 @@ public sealed class NamespaceTests(SharedApiServer servers)
         Assert.Contains($"{fixture.Space}/lost notRestored", VolumeFixture.Rows(result));
     }
 
+    [Fact, Slow]
+    public async Task A_deleted_claim_is_older_if_its_last_capture_cannot_be_read()
+    {
+        using var fixture = await StartWithObjectsAsync();
+        await fixture.AddAsync("data");
+        await fixture.AddAsync("other");
+        await fixture.BackUpAsync();
+        fixture.Change("data");
+        await CaptureAsync(fixture);
+        await fixture.DeleteAsync("pvc/data");
+        await fixture.DeleteAsync($"pv/{fixture.Space}-data");
+        await fixture.BackUpAsync();
+        Assert.Equal("reached", await PlannedStateAsync());
+
+        await fixture.ShellAsync("truncate -s 9 store/dr/production/volumes/captures/points/*/*manual*");
+
+        Assert.Equal("older", await PlannedStateAsync());
+
+        async Task<string> PlannedStateAsync()
+        {
+            var plan = await fixture.RunAsync(
+                0,
+                $"dr-restore restore pvc/data -n {fixture.Space} --kubeconfig {(await servers.GetAsync()).Kubeconfig} --overwrite --dry-run --json"
+            );
+            return $"{plan.Json["items"]!.AsArray().Single(item => $"{item!["part"]}" == "volumes")!["state"]}";
+        }
+    }
+
+    [Fact, Slow]
+    public async Task A_lost_pack_stops_only_the_copy_of_its_namespace_and_a_capture_of_another_asks_for_a_point()
+    {
+        using var fixture = await VolumeFixture.StartAsync(servers);
+        fixture.AddCopy();
+        await fixture.AddAsync("data");
+        await fixture.AddOtherAsync("media");
+        await fixture.BackUpAsync();
+        await fixture.RunAsync(0, "dr-service copy production");
+        var copied = fixture.Packs();
+        fixture.Change("data");
+        await CaptureAsync(fixture);
+        var lost = fixture.Packs().Except(copied).MaxBy(pack => pack.Value).Key;
+        File.Delete($"{fixture.Stored}/data/{lost[..2]}/{lost}");
+        await fixture.ShellAsync("echo noon >media/text");
+
+        var capture = await fixture.RunAsync(3, $"dr-service backup production -n {fixture.Other} --json");
+        await fixture.RunAsync(4, "dr-service copy production");
+
+        Assert.Equal(["protection.partial production"], VolumeFixture.Codes(capture.Json));
+        var text = await fixture.RunAsync(
+            0,
+            $"dr-restore get latest volumes:{fixture.Other}/media/text --at now --store far"
+        );
+        Assert.Equal("noon\n", text.Out);
+    }
+
     private async Task<VolumeFixture> StartWithObjectsAsync()
     {
         var fixture = await VolumeFixture.StartAsync(servers);

@@ -44,7 +44,8 @@ public interface ISharedObjects
 }
 
 /// <param name="Digest">What its bytes must have.</param>
-public sealed record SharedObject(ObjectKey Key, Digest Digest);
+/// <param name="Group">It refers only to objects of the same group.</param>
+public sealed record SharedObject(ObjectKey Key, Digest Digest, string Group = "");
 
 /// <param name="Size">Stored bytes of all shared objects; 0 if none of the points needs any.</param>
 /// <param name="Missing">By point: what it lacks. The subject of each finding is the source.</param>

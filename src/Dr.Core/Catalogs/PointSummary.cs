@@ -1,4 +1,5 @@
 using Dr.Findings;
+using Dr.Manifests;
 using Dr.Proofs;
 
 namespace Dr.Catalogs;

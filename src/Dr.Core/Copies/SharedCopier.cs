@@ -11,22 +11,35 @@ internal sealed class SharedCopier(ObjectCopier objects, ISharedObjects shared)
 
     public async Task<List<SharedObject>> MissingAsync(CancellationToken cancellationToken)
     {
-        var there = (await shared.ListAsync(objects.Target, objects.To, cancellationToken)).ToHashSet();
+        var there = (await shared.ListAsync(objects.Target, objects.To, cancellationToken))
+            .Select(copy => (copy.Key, copy.Digest))
+            .ToHashSet();
         _copied.UnionWith(there.Select(copy => copy.Key));
         return
         [
-            .. (await shared.ListAsync(objects.Source, objects.From, cancellationToken)).Where(segment =>
-                !there.Contains(segment with { Key = objects.From.In(objects.To, segment.Key) })
+            .. (await shared.ListAsync(objects.Source, objects.From, cancellationToken)).Where(original =>
+                !there.Contains((objects.From.In(objects.To, original.Key), original.Digest))
             ),
         ];
     }
 
-    /// <summary>Stops at the first object that is damaged or lacks what it refers to, because those after it may refer to it.</summary>
+    /// <summary>Stops each group at its first object that is damaged or lacks what it refers to, because those after it may refer to it.</summary>
     /// <exception cref="StoreException">A store failed, or a prune removed an object meanwhile.</exception>
     public async Task<CopyReport> RunAsync(CancellationToken cancellationToken)
     {
+        var report = new CopyReport();
+        foreach (var group in (await MissingAsync(cancellationToken)).GroupBy(missing => missing.Group))
+        {
+            report = report.Add(await CopyAsync(group, cancellationToken));
+        }
+
+        return report;
+    }
+
+    private async Task<CopyReport> CopyAsync(IEnumerable<SharedObject> group, CancellationToken cancellationToken)
+    {
         var bytes = 0L;
-        foreach (var (key, digest) in await MissingAsync(cancellationToken))
+        foreach (var (key, digest, _) in group)
         {
             try
             {

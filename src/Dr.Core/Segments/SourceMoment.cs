@@ -68,6 +68,8 @@ public sealed record SourceMoment(DateTimeOffset Reached, string? Shortfall)
                     ? $"its changes end at a gap: {gap}"
                 : reached.Shortfall is not null ? reached.Shortfall
                 : own is { Gap: null, Replica.Problem: { } problem } ? $"it may lack later changes, because {problem}"
+                : ahead is null && own?.Chain > point.Id && own.Until > covered
+                    ? $"its newer changes start from the point {own.Chain}, which this store lacks or cannot use"
                 : ahead is null ? null
                 : replayed is null ? NoChanges
                 : $"its changes end earlier than those of {ahead.Source}, which reach {RestoreMoment.Text(ahead.Until)}"

@@ -3,6 +3,9 @@ namespace Dr.Stores;
 /// <summary>A limit in bytes per second, shared by several streams.</summary>
 public sealed class BandwidthLimiter(long bytesPerSecond, TimeProvider clock)
 {
+    // The small files of one capture must not wait for the packs of another.
+    private const int SmallStream = 64 << 10;
+
     // Timers are not much finer, and a connection needs data to send between two reads.
     private static readonly TimeSpan s_ahead = TimeSpan.FromMilliseconds(100);
     private readonly Lock _lock = new();
@@ -40,13 +43,16 @@ public sealed class BandwidthLimiter(long bytesPerSecond, TimeProvider clock)
 
     private sealed class PacedStream(Stream content, BandwidthLimiter limiter, bool isBulk) : ForwardReadStream
     {
+        private long _passed;
+
         public override async ValueTask<int> ReadAsync(
             Memory<byte> buffer,
             CancellationToken cancellationToken = default
         )
         {
             var count = await content.ReadAsync(buffer, cancellationToken);
-            await limiter.PassAsync(count, isBulk, cancellationToken);
+            _passed += count;
+            await limiter.PassAsync(count, isBulk && _passed > SmallStream, cancellationToken);
             return count;
         }
 

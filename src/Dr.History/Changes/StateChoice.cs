@@ -182,28 +182,20 @@ public sealed class StateChoice(
         RestoreSource.FromPoint source,
         IReadOnlyList<string> needed,
         string? shortfall
-    ) =>
-        source with
+    ) => source with { Moments = needed.ToDictionary(part => part, part => MomentOf(source, part, shortfall)) };
+
+    private static SourceMoment MomentOf(RestoreSource.FromPoint source, string part, string? shortfall)
+    {
+        var (ofPoint, chosen) = (SourceMoment.ForPoint(part, source.Point), source.Moments.GetValueOrDefault(part));
+        shortfall ??= source.Replays.ContainsKey(part) ? null : ofPoint.Shortfall;
+        if (chosen?.ExactItems is null)
         {
-            Moments = needed.ToDictionary(
-                part => part,
-                part => new SourceMoment(
-                    source.Moments.GetValueOrDefault(part)?.Reached
-                        ?? SourceMoment.ForPoint(part, source.Point).Reached,
-                    shortfall
-                        ?? (
-                            source.Replays.ContainsKey(part)
-                                ? null
-                                : SourceMoment.ForPoint(part, source.Point).Shortfall
-                        )
-                )
-                {
-                    ExactItems = source.Moments.GetValueOrDefault(part)?.ExactItems is null
-                        ? null
-                        : new HashSet<string>(),
-                }
-            ),
-        };
+            return new((chosen ?? ofPoint).Reached, shortfall);
+        }
+
+        // Captures have their own reasons, such as a newer one that cannot be read.
+        return shortfall is null ? chosen : chosen with { Shortfall = shortfall, ExactItems = new HashSet<string>() };
+    }
 
     private async Task<RestoreSource.FromPoint> NewestAsync(
         string point,

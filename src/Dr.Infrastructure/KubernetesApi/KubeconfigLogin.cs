@@ -2,11 +2,9 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Dr.Errors;
 using Dr.Infrastructure.Files;
+using Dr.Infrastructure.Yaml;
 using k8s.Authentication;
 using k8s.KubeConfigModels;
-using YamlDotNet.Core;
-using YamlDotNet.Serialization;
-using YamlDotNet.Serialization.NamingConventions;
 
 namespace Dr.Infrastructure.KubernetesApi;
 
@@ -196,9 +194,10 @@ internal sealed class KubeconfigLogin
         try
         {
             var text = await File.ReadAllTextAsync(file, cancellationToken);
+            // KubernetesYaml would load every type of its library, which takes tens of megabytes.
             return (
-                Parse<K8SConfiguration>(text) ?? throw Failure(file, "it is empty"),
-                Parse<KubeconfigExtras>(text) ?? new KubeconfigExtras()
+                YamlObjects.Parse<K8SConfiguration>(text) ?? throw Failure(file, "it is empty"),
+                YamlObjects.Parse<KubeconfigExtras>(text) ?? new KubeconfigExtras()
             );
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -211,14 +210,6 @@ internal sealed class KubeconfigLogin
             throw Failure(file, "it is not valid kubeconfig YAML");
         }
     }
-
-    // KubernetesYaml would load every type of its library, which takes tens of megabytes.
-    private static T? Parse<T>(string text) =>
-        new DeserializerBuilder()
-            .WithNamingConvention(CamelCaseNamingConvention.Instance)
-            .IgnoreUnmatchedProperties()
-            .Build()
-            .Deserialize<T>(new MergingParser(new Parser(new StringReader(text))));
 
     private ClusterException Wrong(string reason, string? hint = null) =>
         Failure(_file, $"context {_context}: {reason}", hint);

@@ -27,7 +27,7 @@ public sealed record ProofOptions
     /// <summary>Where the programs that were copied from the cluster are kept, in one folder for each key of <see cref="Binaries"/>.</summary>
     public string? Fetched { get; init; }
 
-    /// <summary>The bytes per second at which the store is read; null if there is no limit.</summary>
+    /// <summary>The bytes per second at which the store is read; null if unlimited.</summary>
     public long? Bandwidth { get; init; }
 
     /// <summary>Null to search the PATH, and where packages put servers.</summary>

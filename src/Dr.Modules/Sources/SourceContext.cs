@@ -19,7 +19,7 @@ public sealed record SourceContext(
     IProgress<RunEvent> Progress
 )
 {
-    /// <summary>Bytes a second that the store takes; null if there is no limit.</summary>
+    /// <summary>Bytes a second that the store takes; null if unlimited.</summary>
     public long? Bandwidth { get; init; }
 
     /// <summary>The names of all sources that are configured for the cluster.</summary>

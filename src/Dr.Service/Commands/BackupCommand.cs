@@ -74,10 +74,11 @@ internal sealed class BackupCommand : DrCommand
         };
         if (invocation.Value(_namespace) is [_, ..] spaces)
         {
+            using var points = new ConfiguredPoints(configuration, cluster, invocation.ProgramEnvironment);
             return await NamespaceReport.RunAsync(
                 invocation,
                 composition,
-                cluster.Continuous is not null,
+                await CaptureBase.ReadAsync(points, cluster, invocation.Clock, cancellationToken),
                 spaces,
                 invocation.Value(_accept) ?? [],
                 cancellationToken

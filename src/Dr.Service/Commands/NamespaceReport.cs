@@ -4,7 +4,6 @@ using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Sources;
-using Dr.Modules.Topology;
 using Dr.Segments;
 using Dr.Service.Backups;
 using Dr.Sources.Volumes.Capture;
@@ -26,7 +25,7 @@ internal sealed record NamespaceReport(
     public static async Task<ErrorCode?> RunAsync(
         Invocation invocation,
         BackupComposition composition,
-        bool isContinuous,
+        CaptureBase start,
         string[] spaces,
         string[] accepted,
         CancellationToken cancellationToken
@@ -49,9 +48,9 @@ internal sealed record NamespaceReport(
         var report = await invocation.WithProgressAsync(async progress =>
         {
             var (context, _) = await composition.ReadContextAsync(progress, cancellationToken);
-            return Of(context, isContinuous, await new ManualCaptures(context).RunAsync(spaces, cancellationToken));
+            return Of(context, start, await new ManualCaptures(context).RunAsync(spaces, cancellationToken));
         });
-        invocation.Write(report, console => report.Show(console, isContinuous));
+        invocation.Write(report, console => report.Show(console, start.HasChanges));
         if (report.Findings.Any(finding => finding.IsDamage))
         {
             return ErrorCode.Damaged;
@@ -62,7 +61,7 @@ internal sealed record NamespaceReport(
 
     private static NamespaceReport Of(
         SourceContext context,
-        bool isContinuous,
+        CaptureBase start,
         IReadOnlyList<NamespaceCapture> captures
     )
     {
@@ -72,7 +71,7 @@ internal sealed record NamespaceReport(
         }
 
         var findings = captures.SelectMany(capture => capture.AllFindings()).ToList();
-        if (FindWhyPointIsNeeded(context, isContinuous, captures) is { } why)
+        if (start.FindWhyPointIsNeeded(captures.SelectMany(capture => capture.Snapshots())) is { } why)
         {
             findings.Add(
                 new Finding(
@@ -92,29 +91,6 @@ internal sealed record NamespaceReport(
             [.. captures.SelectMany(capture => capture.Snapshots())],
             findings
         );
-    }
-
-    private static string? FindWhyPointIsNeeded(
-        SourceContext context,
-        bool isContinuous,
-        IReadOnlyList<NamespaceCapture> captures
-    )
-    {
-        if (context.Recent.FirstOrDefault(point => point.Sources.Contains(VolumesFacts.Source)) is not { } newest)
-        {
-            return "a restore starts from a point with volumes, and no recent point has them";
-        }
-
-        var claims = captures
-            .SelectMany(capture => capture.Snapshots())
-            .Where(snapshot => !snapshot.IsUnbound())
-            .Select(snapshot => snapshot.Name);
-        return
-            !isContinuous
-            && newest.Sources.Contains(RestoreParts.Objects)
-            && claims.Except(VolumesFacts.KnownTo(newest.Manifest)).ToList() is [_, ..] added
-            ? $"`dr-restore restore` needs a point with the claim, and the newest lacks {string.Join(", ", added)}"
-            : null;
     }
 
     private void Show(IAnsiConsole console, bool isContinuous)

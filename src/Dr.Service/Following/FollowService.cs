@@ -112,7 +112,7 @@ internal sealed class FollowService(
     {
         if (schedule.PauseOf(cluster) is null)
         {
-            // A gap in a log is no reason to copy the volumes again.
+            // After a gap in a log, the volumes need not be copied again.
             queue.RunNow(
                 cluster,
                 JobKind.Backup,

@@ -8,7 +8,7 @@ using Hangfire.Storage;
 namespace Dr.Service.Queues;
 
 /// <summary>Decides whether and when a failed job is retried.</summary>
-[AttributeUsage(AttributeTargets.Method)]
+[AttributeUsage(AttributeTargets.Class)]
 internal sealed class RetryAttribute : JobFilterAttribute, IElectStateFilter, IApplyStateFilter
 {
     // The record keeps the queue from repeating the job. Most schedules have a new due time within a day.

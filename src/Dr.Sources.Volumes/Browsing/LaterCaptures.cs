@@ -18,6 +18,9 @@ internal sealed class LaterCaptures(CaptureQuery query)
     // By namespace: its newest capture, if that is not used.
     private readonly Dictionary<string, CaptureEntry> _unused = [];
 
+    // By namespace with an unreadable capture: the volumes that a newer capture has.
+    private readonly Dictionary<string, HashSet<string>> _newerThanUnreadable = [];
+
     public async Task<AddedCaptures> AddAsync(CancellationToken cancellationToken)
     {
         foreach (var entries in await _log.ListAsync(null, cancellationToken))
@@ -52,6 +55,7 @@ internal sealed class LaterCaptures(CaptureQuery query)
         {
             if (await _log.FindAsync(entry, cancellationToken) is not { } capture)
             {
+                _newerThanUnreadable.TryAdd(space, [.. _taken.Keys]);
                 continue;
             }
 
@@ -175,7 +179,10 @@ internal sealed class LaterCaptures(CaptureQuery query)
 
     private string? ShortfallOf(VolumeSnapshot snapshot, IReadOnlyList<VolumeSnapshot> newest)
     {
-        if (_unused.ContainsKey(NamespaceOf(snapshot)))
+        if (
+            _unused.ContainsKey(NamespaceOf(snapshot))
+            || _newerThanUnreadable.GetValueOrDefault(NamespaceOf(snapshot))?.Contains(snapshot.Name) == false
+        )
         {
             return $"a newer backup of {NamespaceOf(snapshot)} cannot be read or may be damaged";
         }

@@ -22,7 +22,7 @@ internal sealed record WantedVolume(ClusterVolume Volume, string? Node, VolumeSn
     /// <summary>Patterns of restic, relative to the volume, for the files that a database's own copy replaces.</summary>
     public IReadOnlyList<string> Excluded { get; init; } = [];
 
-    /// <summary>The data of <see cref="Earlier"/> is believed intact, so restic need not run if no file has changed.</summary>
+    /// <summary>The data of <see cref="Earlier"/> has no known damage, so restic need not run if no file has changed.</summary>
     public bool TrustsEarlier { get; init; }
 
     /// <summary>The newest earlier point with a snapshot of it that is known to be good.</summary>

@@ -17,7 +17,7 @@ public sealed record CaptureEntry(
     private const string TimeFormat = "yyyyMMdd'T'HHmmssfff'Z'";
     private const string Suffix = ".jsonl";
 
-    // A capture that is dated later than this must not stand in for all backups until its date.
+    // A capture that is dated later than this must not count for all backups until its date.
     private static readonly TimeSpan s_clockStep = TimeSpan.FromHours(1);
 
     public Digest Digest => Digest.FromHash(Convert.FromHexString(Hash));

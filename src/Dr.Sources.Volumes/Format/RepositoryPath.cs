@@ -3,7 +3,7 @@ namespace Dr.Sources.Volumes.Format;
 /// <summary>Where a restic repository is, relative to the cluster's folder in a store. Pure.</summary>
 internal static class RepositoryPath
 {
-    /// <summary>The repository in which earlier releases keep all volumes. The namespaces that it holds go on using it.</summary>
+    /// <summary>The repository in which earlier releases keep all volumes. The namespaces that it holds continue to use it.</summary>
     public const string OfCluster = "volumes";
 
     // The second "volumes" lets the released bucket policies, such as */volumes/data/*, apply.
@@ -16,4 +16,7 @@ internal static class RepositoryPath
     /// <param name="key">Relative to the cluster's folder.</param>
     public static string Containing(string key) =>
         key.Split('/', 5) is [_, "namespaces", var name, "volumes", _] ? Of(name) : OfCluster;
+
+    /// <summary>Its namespace, also if it has replaced a lost repository and so has a suffix.</summary>
+    public static string OwnerOf(string path) => NameOf(path).Split('.')[0];
 }

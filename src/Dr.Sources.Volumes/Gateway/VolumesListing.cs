@@ -20,6 +20,12 @@ internal sealed class VolumesListing(IObjectReader store, StoreLayout layout)
             ? listing
             : _repositories[repository] = new(new ResticFiles(store, layout, repository));
 
+    /// <summary>The <see cref="RepositoryPath.OwnerOf"/> of the repositories that a namespace uses.</summary>
+    public string OwnerFor(string space) =>
+        _repositories.Keys.Any(path => RepositoryPath.OwnerOf(path) == space)
+            ? space
+            : RepositoryPath.OwnerOf(RepositoryPath.OfCluster);
+
     public static async Task<VolumesListing> ReadAsync(
         IObjectReader store,
         StoreLayout layout,

@@ -5,7 +5,7 @@ using Dr.Stores;
 
 namespace Dr.Sources.Volumes.Gateway;
 
-/// <summary>Records that a large upload or a prune has begun in a repository, until it has ended.</summary>
+/// <summary>Records that a large upload or a prune has started in a repository, until it has ended.</summary>
 /// <param name="Repository">See <see cref="RepositoryPath.NameOf"/>.</param>
 /// <param name="Owner">The namespace of an upload, or <see cref="WorkMarkers.Prune"/>.</param>
 internal sealed record WorkMarker(string Repository, string Owner, RecoveryPointId Id);

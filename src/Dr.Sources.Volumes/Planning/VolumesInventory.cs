@@ -51,7 +51,7 @@ public sealed record VolumesInventory
     /// <summary>For that proof: a new folder for restic's cache, which the check of the databases uses too.</summary>
     public string? Cache { get; init; }
 
-    /// <summary>For that proof: the bytes that the bandwidth allows it to read; null if there is no limit.</summary>
+    /// <summary>For that proof: the bytes that the bandwidth allows it to read; null if unlimited.</summary>
     public long? ReadLimit { get; init; }
 
     internal static VolumesInventory Bind(YamlSection section, IReadOnlyList<HostEntry> hosts)

@@ -5,7 +5,7 @@ namespace Dr.Sources.Volumes.Proving;
 
 /// <summary>What the proof of one day reads and restores. Pure.</summary>
 /// <param name="Day">Any number that grows by one each day.</param>
-/// <param name="ReadLimit">The bytes that the check and the sample may read together; null if there is no limit.</param>
+/// <param name="ReadLimit">The bytes that the check and the sample may read together; null if unlimited.</param>
 internal sealed record ProofRotation(long Day, long? ReadLimit = null)
 {
     private const long ReadBytes = 1L << 30;

@@ -35,6 +35,7 @@ internal sealed class RepositoryObjects : ISharedObjects
         foreach (var earlier in first.Repositories)
         {
             var (files, later) = (earlier.Files, second[earlier.Files.Repository]);
+            var owner = RepositoryPath.OwnerOf(files.Repository);
             var hasNewIndex = later.Of(ResticFile.Index).Except(earlier.Of(ResticFile.Index)).Any();
             var packs = hasNewIndex
                 ? (await files.ListAsync(ResticFile.Data, cancellationToken)).Keys
@@ -51,17 +52,22 @@ internal sealed class RepositoryObjects : ISharedObjects
             objects.Add(
                 new SharedObject(
                     earlier.Configuration!.Key,
-                    await DigestOfConfigurationAsync(earlier, cancellationToken)
+                    await DigestOfConfigurationAsync(earlier, cancellationToken),
+                    owner
                 )
             );
-            objects.AddRange(ordered.Select(file => new SharedObject(files.KeyOf(file), file.Digest)));
+            objects.AddRange(ordered.Select(file => new SharedObject(files.KeyOf(file), file.Digest, owner)));
         }
 
         // Their keys sort before those of the repositories, so they were listed before their snapshots.
         return
         [
             .. objects,
-            .. first.Captures.Select(capture => new SharedObject(capture.KeyIn(layout), capture.Digest)),
+            .. first.Captures.Select(capture => new SharedObject(
+                capture.KeyIn(layout),
+                capture.Digest,
+                first.OwnerFor(capture.Namespace)
+            )),
         ];
     }
 

@@ -33,6 +33,7 @@ public sealed class BandwidthLimiterTests
         var upload = limits.Upload(pack, new MemoryStream(buffer)).ReadAsync(buffer).AsTask();
         var download = limits.Download(pack, new MemoryStream(buffer)).ReadAsync(buffer).AsTask();
         var small = limits.Upload(segment, new MemoryStream(new byte[1000])).ReadAsync(buffer).AsTask();
+        var index = limits.Upload(pack, new MemoryStream(new byte[1000])).ReadAsync(buffer).AsTask();
         var large = limits.Upload(segment, new MemoryStream(buffer)).ReadAsync(buffer).AsTask();
 
         Assert.Equal(
@@ -40,6 +41,7 @@ public sealed class BandwidthLimiterTests
             (upload.IsCompleted, download.IsCompleted, small.IsCompleted, large.IsCompleted)
         );
         Assert.Equal(1000, await small);
+        Assert.True(index.IsCompleted);
     }
 
     [Fact]
