@@ -74,8 +74,8 @@ timed() {
 
 # Two projects run at a time. The longest start first, so that none runs alone at the end.
 all_projects() {
-  local first=(Dr.EndToEnd.Tests Dr.Sources.Etcd.Tests Dr.Sources.MySql.Tests Dr.Sources.Kubernetes.Tests Dr.Service.Tests Dr.Restore.Tests
-    Dr.Infrastructure.Tests Dr.Sources.Volumes.Tests)
+  local first=(Dr.EndToEnd.Tests Dr.Sources.Etcd.Tests Dr.Sources.MySql.Tests Dr.Sources.Kubernetes.Tests Dr.Sources.Volumes.Tests
+    Dr.Restore.Tests Dr.Service.Tests Dr.Infrastructure.Tests)
   printf '%s\n' "${first[@]}"
   basename -s .csproj tests/*.Tests/*.csproj | grep -vxF "$(printf '%s\n' "${first[@]}")"
 }

@@ -14,6 +14,7 @@ public sealed partial class HostScriptTests
 
     private const string OfMySqlLogin = "sql";
     private const string OfSqliteScript = "copy";
+    private const string OfAwk = "print";
 
     private const string OfFileScan = "changes databases list";
 
@@ -143,6 +144,7 @@ public sealed partial class HostScriptTests
             .. OfNodeRestic.Split(' '),
             OfMySqlLogin,
             OfSqliteScript,
+            OfAwk,
             .. OfFileScan.Split(' '),
             .. Function().Matches(source).Select(match => match.Groups[1].Value),
         ];

@@ -4,6 +4,7 @@ using Dr.Testing;
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>The cluster that <c>kubeadm init</c> builds without options: one control plane and no control-plane endpoint.</summary>
+[Slow]
 public sealed class KubeadmTests : IAsyncDisposable
 {
     private const string Encryption = "/etc/kubernetes/encryption/config.yaml";
@@ -15,7 +16,7 @@ public sealed class KubeadmTests : IAsyncDisposable
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
+    [InlineData(true)]
     public async Task Four_commands_rebuild_it_on_another_machine_with_the_encryption_that_was_added_by_hand(
         bool afterFailures
     )

@@ -1,11 +1,13 @@
 using Dr.EndToEnd.Tests.Kit;
 using Dr.EndToEnd.Tests.Kit.Runbooks;
 using Dr.Segments;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>The service follows a real API server and MariaDB under steady writes, is killed, and the runbook undoes two deletions.</summary>
+[Slow]
 public sealed class RunbookUndoTests
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;

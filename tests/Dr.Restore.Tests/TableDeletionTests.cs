@@ -5,6 +5,7 @@ using Dr.Testing.CommandLine;
 namespace Dr.Restore.Tests;
 
 /// <summary>Which deletion <c>restore --before-deletion</c> undoes, and what it says about the changes that it discards.</summary>
+[Slow]
 public sealed class TableDeletionTests
 {
     private const string Digits =
@@ -13,7 +14,7 @@ public sealed class TableDeletionTests
 
     [Theory]
     [InlineData(FollowedDatabase.MariaDb)]
-    [InlineData(FollowedDatabase.MySql, Traits = [Tier.Name, Tier.Slow])]
+    [InlineData(FollowedDatabase.MySql)]
     public async Task A_routine_deletion_is_not_the_mistake_and_the_discarded_changes_are_counted(string product)
     {
         await using var database = await StartAsync(product);
@@ -41,7 +42,7 @@ public sealed class TableDeletionTests
         await UndoAsync(database, 2, "mysql:cattle.host", "--overwrite");
     }
 
-    [Theory, Slow]
+    [Theory]
     [InlineData(FollowedDatabase.MariaDb)]
     [InlineData(FollowedDatabase.MySql)]
     public async Task With_a_cascade_and_an_older_deletion_the_user_chooses(string product)
@@ -91,7 +92,7 @@ public sealed class TableDeletionTests
         Assert.Equal("53", await database.ScalarAsync("SELECT COUNT(*) FROM beside.label WHERE id > 0"));
     }
 
-    [Theory, Slow]
+    [Theory]
     [InlineData(FollowedDatabase.MariaDb, "ALTER TABLE part TRUNCATE PARTITION low")]
     [InlineData(FollowedDatabase.MySql, "ALTER TABLE part DROP PARTITION low")]
     [InlineData(FollowedDatabase.MariaDb, "CREATE OR REPLACE TABLE part (id INT NOT NULL)")]
@@ -110,7 +111,7 @@ public sealed class TableDeletionTests
 
     [Theory]
     [InlineData(FollowedDatabase.MariaDb)]
-    [InlineData(FollowedDatabase.MySql, Traits = [Tier.Name, Tier.Slow])]
+    [InlineData(FollowedDatabase.MySql)]
     public async Task A_dropped_schema_is_listed_and_returns_in_one_command(string product)
     {
         await using var database = await StartAsync(product);
@@ -129,7 +130,7 @@ public sealed class TableDeletionTests
         );
     }
 
-    [Theory, Slow]
+    [Theory]
     [InlineData(FollowedDatabase.MariaDb, "CHANGE MASTER TO MASTER_HOST = 'primary.invalid'")]
     [InlineData(FollowedDatabase.MySql, "CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'primary.invalid'")]
     public async Task A_replica_is_refused(string product, string replicate)

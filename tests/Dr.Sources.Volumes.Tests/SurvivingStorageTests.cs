@@ -11,6 +11,7 @@ using Dr.Testing.Servers;
 namespace Dr.Sources.Volumes.Tests;
 
 /// <summary>A claim that keeps its surviving files is a success, but only if Dr knows that they are its own.</summary>
+[Slow]
 public sealed class SurvivingStorageTests : IAsyncDisposable
 {
     // The point has all objects of the server, so it is not the shared one.
@@ -78,7 +79,7 @@ public sealed class SurvivingStorageTests : IAsyncDisposable
             RunAsync(lab, server, point, claim, ["objects", .. more]);
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_claim_that_a_killed_refill_has_left_held_keeps_its_snapshot_and_is_not_called_restored_without_files()
     {
         using var lab = await VolumeFixture.StartAsync(_servers);

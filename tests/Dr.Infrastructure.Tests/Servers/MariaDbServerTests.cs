@@ -1,8 +1,10 @@
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Infrastructure.Tests.Servers;
 
 /// <summary>Checks the test kit's MariaDB server.</summary>
+[Slow]
 public sealed class MariaDbServerTests(SharedMariaDb shared) : SqlServerTests
 {
     private protected override async Task<SqlServer> SharedAsync() => await shared.GetAsync();

@@ -30,7 +30,7 @@ public sealed class ReplacementTests(LivingFixture shared) : IClassFixture<Livin
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_dead_member_is_replaced_and_gets_the_latest_writes_while_a_worker_is_also_down()
     {
         var old = await IdAsync();

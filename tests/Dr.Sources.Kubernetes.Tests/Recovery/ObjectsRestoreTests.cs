@@ -153,7 +153,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
         Assert.Equal("0", after["deployments.apps shop/scaled-to-zero"]["spec"]!["replicas"]!.ToString());
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_selected_object_is_restored_with_only_its_namespace_or_definition()
     {
         await using var target = await ApiServer.StartAsync(cancellationToken: Cancellation);

@@ -12,6 +12,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 
 /// <summary>A restore that is stopped, disconnected or concurrent with another one duplicates nothing and loses nothing.</summary>
 [Collection(nameof(DatabaseCollection))]
+[Slow]
 public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples samples) : IAsyncLifetime
 {
     private readonly DatabaseFixture _fixture = new();
@@ -34,7 +35,7 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
         _account = await _server.CreateUserAsync($"restorer_{_target}", ["ALL PRIVILEGES ON *.*"], Cancellation);
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_run_stopped_in_each_of_its_steps_is_resumed_to_completion()
     {
         await _fixture.StopInEachStepAsync(Inventory, _source, Cancellation);

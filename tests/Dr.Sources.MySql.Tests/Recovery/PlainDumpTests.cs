@@ -13,6 +13,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 
 /// <summary>Files of stock mariadb-dump, restored without a point.</summary>
 [Collection(nameof(DatabaseCollection))]
+[Slow]
 public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples) : IAsyncLifetime
 {
     private const string Everything = "--routines --events --triggers --single-transaction";
@@ -35,7 +36,7 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
     [Theory]
     [InlineData("")]
     [InlineData("--databases")]
-    [InlineData("--hex-blob --skip-extended-insert", Traits = [Tier.Name, Tier.Slow])]
+    [InlineData("--hex-blob --skip-extended-insert")]
     [InlineData("--default-character-set=latin1")]
     public async Task A_dump_from_stock_tools_is_recognized_by_its_content_and_restored(string how)
     {
@@ -173,7 +174,7 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
         await Samples.AssertEqualAsync(_server, _schema, _back, Cancellation);
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_stopped_dump_load_refuses_a_second_run_and_its_resume_waits_for_locked_tables()
     {
         var source = await StoppedAsync("");

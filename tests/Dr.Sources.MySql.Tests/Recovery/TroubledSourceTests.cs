@@ -8,6 +8,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 
 /// <summary>Problems that a schema had at capture time are restored unchanged and reported.</summary>
 [Collection(nameof(DatabaseCollection))]
+[Slow]
 public sealed class TroubledSourceTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
 {
     private readonly DatabaseFixture _fixture = new();
@@ -18,7 +19,7 @@ public sealed class TroubledSourceTests(SharedMariaDb mariaDb, SharedMySql mySql
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
+    [InlineData(true)]
     public async Task Missing_definers_and_orphan_rows_are_reported_and_still_restored(bool isMySql)
     {
         var report = await RestoreAsync(
@@ -45,7 +46,7 @@ public sealed class TroubledSourceTests(SharedMariaDb mariaDb, SharedMySql mySql
     [Theory]
     [InlineData(false, "DATABASECHANGELOGLOCK")]
     [InlineData(false, "databasechangeloglock")]
-    [InlineData(true, "DATABASECHANGELOGLOCK", Traits = [Tier.Name, Tier.Slow])]
+    [InlineData(true, "DATABASECHANGELOGLOCK")]
     public async Task A_Liquibase_lock_held_at_capture_is_reported_and_cleared(bool isMySql, string table)
     {
         var report = await RestoreAsync(

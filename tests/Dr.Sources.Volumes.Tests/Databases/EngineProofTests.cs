@@ -8,6 +8,7 @@ namespace Dr.Sources.Volumes.Tests.Databases;
 /// Each engine passes a consistent copy of a busy database, and fails a torn one. The torn copy is made on the claim <c>torn</c>, where
 /// nothing changes during the backup, so that only the engine can tell.
 /// </summary>
+[Slow]
 public sealed class EngineProofTests(SharedApiServer servers) : IAsyncLifetime
 {
     private VolumeFixture _lab = null!;
@@ -23,17 +24,17 @@ public sealed class EngineProofTests(SharedApiServer servers) : IAsyncLifetime
     public Task The_PostgreSQL_of_the_distribution_passes_a_consistent_copy_and_fails_a_torn_one() =>
         CompareAsync("15", []);
 
-    [Fact, Slow]
+    [Fact]
     public Task PostgreSQL_18_passes_a_consistent_copy_and_fails_a_torn_one() => CompareAsync("18", Postgres18(_lab));
 
-    [Fact, Slow]
+    [Fact]
     public async Task MariaDB_passes_a_consistent_copy_and_fails_a_torn_one()
     {
         await using var server = await StartMariaDbAsync(_lab);
         await CompareAsync(server, MariaDbClient, "MariaDB", "10.11.", tables: 5);
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task MySQL_passes_a_consistent_copy_and_fails_a_torn_one()
     {
         await using var server = await StartMySqlAsync(_lab);
@@ -61,7 +62,7 @@ public sealed class EngineProofTests(SharedApiServer servers) : IAsyncLifetime
         Assert.Equal(1, (int)proof.DatabaseRows().First()["database"]!["tables"]!);
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_database_that_changed_during_a_plain_copy_never_passes()
     {
         await using var server = await StartPostgresAsync(_lab, ["data"]);

@@ -5,6 +5,7 @@ using static Dr.Sources.Volumes.Tests.Databases.Applications;
 namespace Dr.Sources.Volumes.Tests.Databases;
 
 /// <summary>Databases without a server that Dr can ask, and the pause for other applications.</summary>
+[Slow]
 public sealed class FileDatabaseTests(SharedApiServer servers) : IAsyncLifetime
 {
     // Appends to one file and then to the other. At every moment, the first has as many lines as the second, or one more.
@@ -56,7 +57,7 @@ public sealed class FileDatabaseTests(SharedApiServer servers) : IAsyncLifetime
         Assert.Equal("restic", await _lab.ShellAsync("ls -A node"));
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task New_SQLite_databases_in_new_directories_do_not_cost_the_others()
     {
         await LoadSqliteAsync(_app, "app.db");
@@ -73,7 +74,7 @@ public sealed class FileDatabaseTests(SharedApiServer servers) : IAsyncLifetime
         await AssertSqliteWorksAsync(_app, "app.db");
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_SQLite_database_that_keeps_its_lock_is_a_warning()
     {
         await LoadSqliteAsync(_app, "app.db", "PRAGMA locking_mode=EXCLUSIVE");
@@ -84,7 +85,7 @@ public sealed class FileDatabaseTests(SharedApiServer servers) : IAsyncLifetime
         Assert.Equal(["data changed", "SQLite app.db changed"], await ConsistencyAsync(_lab));
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task Other_engines_are_a_warning_only_if_they_change_and_are_not_ignored()
     {
         await _app.RunAsync(
@@ -109,7 +110,7 @@ public sealed class FileDatabaseTests(SharedApiServer servers) : IAsyncLifetime
         Assert.Equal(idle.Prepend("Redis  changed").Prepend("data changed"), await ConsistencyAsync(_lab));
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_pause_gives_the_files_of_one_moment_and_freezes_no_other_container()
     {
         await _lab.UseAsync("data");
@@ -130,7 +131,7 @@ public sealed class FileDatabaseTests(SharedApiServer servers) : IAsyncLifetime
         await _app.RunAsync("true");
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_pause_that_is_too_short_is_a_warning_and_a_hook_takes_precedence()
     {
         await _lab.UseAsync("data");

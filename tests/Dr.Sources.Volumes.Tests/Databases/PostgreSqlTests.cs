@@ -4,6 +4,7 @@ using static Dr.Sources.Volumes.Tests.Databases.Applications;
 
 namespace Dr.Sources.Volumes.Tests.Databases;
 
+[Slow]
 public sealed class PostgreSqlTests(SharedApiServer servers) : IAsyncLifetime
 {
     private VolumeFixture _lab = null!;
@@ -56,7 +57,7 @@ public sealed class PostgreSqlTests(SharedApiServer servers) : IAsyncLifetime
         Assert.Equal("standby", await server.RunAsync($"{Psql} 'SELECT slot_name FROM pg_replication_slots'"));
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_replica_follows_its_primary_after_both_are_restored()
     {
         await _lab.AddAsync("replica");
@@ -98,7 +99,7 @@ public sealed class PostgreSqlTests(SharedApiServer servers) : IAsyncLifetime
         );
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_tablespace_that_is_created_during_the_copy_is_in_the_second_attempt()
     {
         await using var server = await StartPostgresAsync(_lab, ["data"]);
@@ -117,7 +118,7 @@ public sealed class PostgreSqlTests(SharedApiServer servers) : IAsyncLifetime
         await AssertPostgresWorksAsync(server);
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_superuser_that_no_variable_names_logs_in_through_the_socket()
     {
         await using var server = await Workload.StartAsync(
@@ -132,7 +133,7 @@ public sealed class PostgreSqlTests(SharedApiServer servers) : IAsyncLifetime
         Assert.Equal(["data database", "PostgreSQL pg database"], await ConsistencyAsync(_lab));
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task Without_a_login_a_busy_server_is_a_warning_everywhere_and_its_last_good_point_is_kept()
     {
         await using var server = await StartPostgresAsync(_lab, ["data"]);
@@ -162,7 +163,7 @@ public sealed class PostgreSqlTests(SharedApiServer servers) : IAsyncLifetime
         await AssertPostgresWorksAsync(server);
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task Dr_gives_up_before_the_log_fills_the_disk()
     {
         await _lab.AddAsync("wal");

@@ -7,6 +7,7 @@ using static Dr.Sources.Volumes.Tests.Databases.Applications;
 namespace Dr.Sources.Volumes.Tests.Databases;
 
 /// <summary>What a restored PostgreSQL brings with it must neither take effect, nor be taken for damage.</summary>
+[Slow]
 public sealed class UntrustedDatabaseTests(SharedApiServer servers) : IAsyncLifetime
 {
     private VolumeFixture _lab = null!;
@@ -69,7 +70,6 @@ public sealed class UntrustedDatabaseTests(SharedApiServer servers) : IAsyncLife
         "UPDATE pg_index SET indcollation = (SELECT oid::text::oidvector FROM pg_collation WHERE collname = 'und-x-icu') WHERE indexrelid = 'word_pkey'::regclass; UPDATE pg_collation SET collversion = '1' WHERE collname = 'und-x-icu'",
         "sorts one of its collations differently"
     )]
-    [Slow]
     public async Task What_this_machine_lacks_is_not_damage(string change, string reason)
     {
         await SqlAsync(change);
@@ -100,7 +100,7 @@ public sealed class UntrustedDatabaseTests(SharedApiServer servers) : IAsyncLife
         );
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_page_that_only_its_checksum_covers_is_checked()
     {
         await SqlAsync("CREATE INDEX hashed ON word USING hash (name)");
@@ -114,7 +114,7 @@ public sealed class UntrustedDatabaseTests(SharedApiServer servers) : IAsyncLife
         Assert.Contains("checksum verification failed", proof.FindingAbout("data:/pg"), StringComparison.Ordinal);
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task Damage_that_pg_amcheck_passes_is_found_and_a_healthy_server_is_not_blamed()
     {
         var files = await SqlAsync(
@@ -149,7 +149,7 @@ public sealed class UntrustedDatabaseTests(SharedApiServer servers) : IAsyncLife
         );
     }
 
-    [Fact, Slow]
+    [Fact]
     public async Task A_link_out_of_the_volume_is_not_followed()
     {
         await _server.KillAsync();

@@ -27,7 +27,13 @@ internal sealed class StepFiguresColumn(Func<int, LiveStep?> stepOf, TimeProvide
             return "";
         }
 
-        var rate = step.BytesPerSecond ?? (long)(step.Done / Math.Max(elapsed.TotalSeconds, 0.001));
-        return $"{HumanText.Transfer(step.Done, step.Total, rate)}  ";
+        if (step.BytesPerSecond is { } measured)
+        {
+            return $"{HumanText.Transfer(step.Done, step.Total, measured)}  ";
+        }
+
+        var total = step.Total > 0 ? $" of {HumanText.Size(step.Total)}" : "";
+        var rate = HumanText.Size((long)(step.Done / Math.Max(elapsed.TotalSeconds, 0.001)));
+        return $"{HumanText.Size(step.Done)}{total}  [blue]{rate}/s[/]  ";
     }
 }
