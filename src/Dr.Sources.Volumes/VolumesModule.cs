@@ -28,6 +28,8 @@ namespace Dr.Sources.Volumes;
 /// <summary>The files on PersistentVolumes, copied by stock restic into one repository for each namespace.</summary>
 public sealed class VolumesModule(VolumeTools tools) : ISourceModule
 {
+    private readonly RepositoryObjects _objects = new();
+
     public VolumesModule()
         : this(VolumeTools.Standard) { }
 
@@ -83,9 +85,9 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
         return list.Report;
     }
 
-    public ISharedData SharedData(SourceStorage storage) => new SnapshotPruning(tools, storage);
+    public ISharedData SharedData(SourceStorage storage) => new SnapshotPruning(tools, storage, _objects);
 
-    public ISharedObjects SharedObjects { get; } = new RepositoryObjects();
+    public ISharedObjects SharedObjects => _objects;
 
     public async Task<IReadOnlyList<Finding>> CheckSharedAsync(
         RestoreSource.FromPoint source,

@@ -269,7 +269,7 @@ public sealed class NamespaceTests(SharedApiServer servers)
         {
             var plan = await fixture.RunAsync(
                 0,
-                $"dr-restore restore pvc/data -n {fixture.Space} --kubeconfig {(await servers.GetAsync()).Kubeconfig} --overwrite --dry-run --json"
+                $"dr-restore restore pvc/data -n {fixture.Space} --kubeconfig {(await servers.GetAsync()).Kubeconfig} --dry-run --json"
             );
             return $"{plan.Json["items"]!.AsArray().Single(item => $"{item!["part"]}" == "volumes")!["state"]}";
         }

@@ -189,7 +189,8 @@ internal sealed class RepositoryObjects : ISharedObjects
         return known.Digest;
     }
 
-    private async Task<string?> FindLossAsync(
+    /// <returns>Null if the repository has every file that its indexes name.</returns>
+    public async Task<string?> FindLossAsync(
         ResticFiles files,
         Dictionary<ResticFile, long> stored,
         CancellationToken cancellationToken

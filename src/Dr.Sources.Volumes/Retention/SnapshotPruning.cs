@@ -14,7 +14,7 @@ using Dr.Stores;
 namespace Dr.Sources.Volumes.Retention;
 
 /// <summary>Removes the expired captures of a store, and prunes each repository that has something to remove.</summary>
-internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage) : ISharedData
+internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage, RepositoryObjects objects) : ISharedData
 {
     private const string Purpose = "prune of volume data";
 
@@ -161,6 +161,7 @@ internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage) 
         var isTidy = listing.Unused.Count == 0 && !listing.ListsWithoutIndex.Concat(listing.IndexesWithoutList).Any();
         if (!isMarked && isTidy && Unwanted().Count == 0)
         {
+            await RequireCompleteAsync(listing, cancellationToken);
             return [];
         }
 
@@ -205,12 +206,20 @@ internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage) 
             [.. _named.UnnamedIn(listing).Where(snapshot => !inPrimary.Contains(snapshot.Digest))];
     }
 
+    // A lost pack keeps every point from expiring, so it is reported although restic has nothing to do.
+    private async Task RequireCompleteAsync(ResticListing listing, CancellationToken cancellationToken)
+    {
+        if (await objects.FindLossAsync(listing.Files, listing.Sizes, cancellationToken) is { } loss)
+        {
+            var damage = ResticCheck.Damaged(listing.Files, loss);
+            throw new IntegrityException(damage.Message, damage.Hint!);
+        }
+    }
+
     // What the primary still has would be copied here again.
     private async Task<HashSet<Digest>> InPrimaryAsync(CancellationToken cancellationToken) =>
         _inPrimary ??= [
-            .. (await storage.ListPrimaryAsync(new RepositoryObjects(), cancellationToken)).Select(stored =>
-                stored.Digest
-            ),
+            .. (await storage.ListPrimaryAsync(objects, cancellationToken)).Select(stored => stored.Digest),
         ];
 
     // A machine that only prunes has no signing key, and one that only takes backups has no identity.
