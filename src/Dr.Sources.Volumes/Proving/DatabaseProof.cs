@@ -64,7 +64,14 @@ internal sealed class DatabaseProof(
     )
     {
         var programs = new EnginePrograms(context.Options, context.Programs, _clock);
-        var trial = new DatabaseTrial(repositories, _facts, context.Sandbox, programs, databases);
+        var batches = new SqliteBatches(
+            repositories,
+            context.Sandbox,
+            programs,
+            databases,
+            context.Options.Deadline / 20
+        );
+        var trial = new DatabaseTrial(repositories, _facts, context.Sandbox, programs, batches);
         var report = new DatabaseRows(context.Manifest, history);
         using var budget = new CancellationTokenSource(context.Options.Deadline / 2, _clock);
         var hasLargeStarted = false;

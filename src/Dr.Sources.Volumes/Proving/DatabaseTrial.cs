@@ -11,13 +11,12 @@ using Dr.Sources.Volumes.Restic;
 namespace Dr.Sources.Volumes.Proving;
 
 /// <summary>Restores one database with all its directories into the sandbox, lets its engine check it, and removes it.</summary>
-/// <param name="all">The databases of the proof.</param>
 internal sealed class DatabaseTrial(
     PointRepositories repositories,
     VolumesFacts facts,
     Sandbox sandbox,
     EnginePrograms programs,
-    IReadOnlyList<StoredDatabase> all
+    SqliteBatches batches
 )
 {
     // Only files and directories remain, so that nothing leads out of the folder. Then the parts are linked by their names.
@@ -38,8 +37,6 @@ internal sealed class DatabaseTrial(
 
     private static readonly string[] s_notData = ["log", "pg_log", "pg_stat_tmp"];
 
-    private readonly SqliteBatches _batches = new(repositories, sandbox, programs, all);
-
     /// <returns>The database as its restored files have shown it, and null for the verdict if they are not a database.</returns>
     /// <exception cref="DrException">The store failed, or its data is damaged.</exception>
     public async Task<(StoredDatabase Database, EngineVerdict? Verdict)> RunAsync(
@@ -48,7 +45,7 @@ internal sealed class DatabaseTrial(
         CancellationToken cancellationToken
     )
     {
-        if (await _batches.FindPassedAsync(stored, cancellationToken) is { } passed)
+        if (await batches.FindPassedAsync(stored, cancellationToken) is { } passed)
         {
             return (stored, passed);
         }

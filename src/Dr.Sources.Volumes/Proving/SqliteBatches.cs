@@ -11,11 +11,13 @@ namespace Dr.Sources.Volumes.Proving;
 
 /// <summary>Restores and checks the small SQLite files of a volume together, because starting the programs takes longer than one check.</summary>
 /// <param name="all">The databases of the proof.</param>
+/// <param name="limit">For the check of one batch, so that a file that never ends does not keep the others from their turn.</param>
 internal sealed class SqliteBatches(
     PointRepositories repositories,
     Sandbox sandbox,
     EnginePrograms programs,
-    IReadOnlyList<StoredDatabase> all
+    IReadOnlyList<StoredDatabase> all,
+    TimeSpan limit
 )
 {
     private const int MaxFiles = 100;
@@ -90,17 +92,39 @@ internal sealed class SqliteBatches(
                 return [];
             }
 
-            var sqlite = (await programs.FindAsync(SnapshotDatabase.Sqlite, null, cancellationToken))!;
-            return await SqliteCheck.RunAllAsync(
-                new ConfinedFolder(folder, sqlite.Folders, sandbox.Clock),
-                sqlite.Path!,
-                paths,
-                cancellationToken
-            );
+            return await RunSqliteAsync(folder, paths, cancellationToken);
         }
         finally
         {
             await RestoredFiles.RemoveAsync(sandbox.Host, folder);
+        }
+    }
+
+    private async Task<IReadOnlyList<EngineVerdict?>> RunSqliteAsync(
+        string folder,
+        List<string> paths,
+        CancellationToken cancellationToken
+    )
+    {
+        var sqlite = (await programs.FindAsync(SnapshotDatabase.Sqlite, null, cancellationToken))!;
+        using var late = new CancellationTokenSource(limit, sandbox.Clock);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, late.Token);
+        try
+        {
+            return await SqliteCheck.RunAllAsync(
+                new ConfinedFolder(folder, sqlite.Folders, sandbox.Clock),
+                sqlite.Path!,
+                paths,
+                stop.Token
+            );
+        }
+        catch (Exception exception)
+            when (exception is OperationCanceledException or DrException
+                && late.IsCancellationRequested
+                && !cancellationToken.IsCancellationRequested
+            )
+        {
+            return [];
         }
     }
 }
