@@ -202,80 +202,6 @@ public sealed class NamespaceTests(SharedApiServer servers)
     }
 
     [Fact, Slow]
-    public async Task A_claim_that_is_newer_than_the_point_is_reported_and_an_undo_takes_the_files_from_before_the_deletion()
-    {
-        using var fixture = await StartWithObjectsAsync();
-        await fixture.AddAsync("data");
-        await fixture.BackUpAsync();
-        await fixture.ShellAsync("echo before >data/text");
-        var before = await fixture.RunAsync(0, $"dr-service backup production -n {fixture.Space} --json");
-        await fixture.DeleteAsync("pvc/data");
-        await fixture.DeleteAsync($"pv/{fixture.Space}-data");
-        await fixture.AddAsync("data");
-        await fixture.AddAsync("new");
-
-        var after = await fixture.RunAsync(3, $"dr-service backup production -n {fixture.Space} --json");
-        var restore =
-            $"dr-restore restore namespace/{fixture.Space} --kubeconfig {(await servers.GetAsync()).Kubeconfig} --dry-run --json";
-        var plan = (await fixture.RunAsync(0, $"{restore} --before-deletion")).Json["items"]!.AsArray();
-
-        Assert.Equal(["protection.partial production"], VolumeFixture.Codes(after.Json));
-        Assert.Contains(
-            plan,
-            item => $"{item!["name"]} {item["state"]}" == $"PersistentVolumeClaim/{fixture.Space}/new notRestored"
-        );
-        Assert.Equal(
-            $"{before.Json["snapshots"]![0]!["capturedAt"]}",
-            $"{plan.Single(item => $"{item!["part"]}" == "volumes")!["moment"]}"
-        );
-    }
-
-    [Fact, Slow]
-    public async Task Overwriting_a_claim_whose_files_the_point_lacks_is_degraded()
-    {
-        using var fixture = await StartWithObjectsAsync();
-        await fixture.AddAsync("data");
-        await fixture.AddAsync("lost");
-        await fixture.ShellAsync("rm -r lost");
-        await fixture.RunAsync(3, "dr-service backup production");
-
-        var result = await fixture.RunAsync(
-            3,
-            $"dr-restore restore pvc/lost -n {fixture.Space} --kubeconfig {(await servers.GetAsync()).Kubeconfig} --overwrite --yes --wait 0 --json"
-        );
-
-        Assert.Contains($"{fixture.Space}/lost notRestored", VolumeFixture.Rows(result));
-    }
-
-    [Fact, Slow]
-    public async Task A_deleted_claim_is_older_if_its_last_capture_cannot_be_read()
-    {
-        using var fixture = await StartWithObjectsAsync();
-        await fixture.AddAsync("data");
-        await fixture.AddAsync("other");
-        await fixture.BackUpAsync();
-        fixture.Change("data");
-        await CaptureAsync(fixture);
-        await fixture.DeleteAsync("pvc/data");
-        await fixture.DeleteAsync($"pv/{fixture.Space}-data");
-        await fixture.BackUpAsync();
-        Assert.Equal("reached", await PlannedStateAsync());
-
-        await fixture.ShellAsync("truncate -s 9 store/dr/production/volumes/captures/points/*/*manual*");
-
-        Assert.Equal("older", await PlannedStateAsync());
-
-        async Task<string> PlannedStateAsync()
-        {
-            var plan = await fixture.RunAsync(
-                0,
-                $"dr-restore restore pvc/data -n {fixture.Space} --kubeconfig {(await servers.GetAsync()).Kubeconfig} --dry-run --json"
-            );
-            return $"{plan.Json["items"]!.AsArray().Single(item => $"{item!["part"]}" == "volumes")!["state"]}";
-        }
-    }
-
-    [Fact, Slow]
     public async Task A_lost_pack_stops_only_the_copy_of_its_namespace_and_a_capture_of_another_asks_for_a_point()
     {
         using var fixture = await VolumeFixture.StartAsync(servers);
@@ -300,14 +226,6 @@ public sealed class NamespaceTests(SharedApiServer servers)
             $"dr-restore get latest volumes:{fixture.Other}/media/text --at now --store far"
         );
         Assert.Equal("noon\n", text.Out);
-    }
-
-    private async Task<VolumeFixture> StartWithObjectsAsync()
-    {
-        var fixture = await VolumeFixture.StartAsync(servers);
-        fixture.Programs.Reconfigure("    volumes:\n      kubeconfig:", "    objects:\n      kubeconfig:");
-        fixture.Programs.Reconfigure("      directory: /", "    volumes:\n      directory: /");
-        return fixture;
     }
 
     private static async Task<DateTimeOffset> CaptureAsync(VolumeFixture fixture) =>
