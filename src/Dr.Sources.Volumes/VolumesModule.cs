@@ -22,6 +22,7 @@ using Dr.Sources.Volumes.Proving;
 using Dr.Sources.Volumes.Recovery;
 using Dr.Sources.Volumes.Restic;
 using Dr.Sources.Volumes.Retention;
+using Dr.Stores;
 
 namespace Dr.Sources.Volumes;
 
@@ -87,6 +88,11 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
 
     public ISharedData SharedData(SourceStorage storage) => new SnapshotPruning(tools, storage, _objects);
 
+    public Task<IReadOnlyList<DrException>> AdmitSigningKeyAsync(
+        SourceStorage storage,
+        CancellationToken cancellationToken
+    ) => ResticSetup.AddPasswordsAsync(tools, storage, cancellationToken);
+
     public ISharedObjects SharedObjects => _objects;
 
     public async Task<IReadOnlyList<Finding>> CheckSharedAsync(
@@ -121,6 +127,15 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
     }
 
     public bool HasCaptures => true;
+
+    public async Task<DateTimeOffset?> FindLastCaptureAsync(
+        IObjectReader store,
+        StoreLayout layout,
+        CancellationToken cancellationToken
+    ) =>
+        (await new CaptureLog(store, layout, []).ListAsync(null, cancellationToken)).Max(same =>
+            (DateTimeOffset?)same.First().CompletedAt
+        );
 
     public Task<AddedCaptures> AddCapturesAsync(CaptureQuery query, CancellationToken cancellationToken) =>
         new LaterCaptures(query).AddAsync(cancellationToken);

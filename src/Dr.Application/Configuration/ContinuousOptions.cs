@@ -12,6 +12,9 @@ public sealed record ContinuousOptions(TimeSpan Every, TimeSpan Keep)
     /// <summary>Longer than a restart of the service, a change of leader, or a takeover by another instance.</summary>
     public TimeSpan ToleratedLag => TimeSpan.FromMinutes(2) + (3 * Every);
 
+    /// <summary>Within this time, a running service has stored a change.</summary>
+    public TimeSpan CatchUpTimeout => (3 * Every) + TimeSpan.FromSeconds(15);
+
     internal static ContinuousOptions Bind(YamlSection section) =>
         new(
             section.Optional("every", Interval, Default.Every),

@@ -90,8 +90,12 @@ public sealed record DrConfiguration
             : YamlFile.Read(path, Page, root => Bind(root, path, variable, modules ?? SourceModules.BuiltIn));
 
     /// <summary>The same for the text of a file that is not written yet.</summary>
-    public static DrConfiguration Parse(string text, string path, Func<string, string?> variable) =>
-        YamlFile.Parse(text, path, Page, root => Bind(root, path, variable, SourceModules.BuiltIn));
+    public static DrConfiguration Parse(
+        string text,
+        string path,
+        Func<string, string?> variable,
+        IReadOnlyList<ISourceModule>? modules = null
+    ) => YamlFile.Parse(text, path, Page, root => Bind(root, path, variable, modules ?? SourceModules.BuiltIn));
 
     /// <summary>The cluster with that name, or the only cluster if no name is given.</summary>
     /// <param name="naming">How the command takes a cluster name, for the hint.</param>

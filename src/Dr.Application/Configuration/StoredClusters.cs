@@ -21,11 +21,7 @@ public static class StoredClusters
             async (points, stop) =>
                 await points
                     .Reader.ListAsync("", stop)
-                    .Select(entry =>
-                        $"{entry.Key}".Split('/') is [.. var folder, "points", _, StoreLayout.ManifestName]
-                            ? string.Join('/', folder)
-                            : null
-                    )
+                    .Select(entry => FolderOf(entry.Key))
                     .OfType<string>()
                     .ToHashSetAsync(cancellationToken: stop),
             cancellationToken
@@ -46,4 +42,8 @@ public static class StoredClusters
                         )
                 );
     }
+
+    /// <summary>For the key of a manifest: the folder of its cluster. Null for any other key.</summary>
+    public static string? FolderOf(ObjectKey key) =>
+        $"{key}".Split('/') is [.. var folder, "points", _, StoreLayout.ManifestName] ? string.Join('/', folder) : null;
 }

@@ -49,6 +49,7 @@ internal static class RequestedItems
                 .. parts.SelectMany(pair => DoubtsOf(pair.Source)),
                 .. NewerChanges(plan, point),
                 .. PointFindings.OfChoice(point),
+                .. point.NewerCopies,
             ],
         };
     }
@@ -77,6 +78,11 @@ internal static class RequestedItems
                     ? item
                     : item.AtBest(ItemState.Older, moment.Shortfall);
         }
+        if (item.Moment is not null && source.NewerCopies.FirstOrDefault(finding => finding.IsDegrading) is { } newer)
+        {
+            item = item.AtBest(ItemState.Older, $"{newer.Message}; {newer.Hint}");
+        }
+
         return source.Point.Unusable.Contains(item.Part)
             ? item.AtBest(
                 ItemState.NotChecked,

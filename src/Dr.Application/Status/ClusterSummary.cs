@@ -57,7 +57,7 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
                 StoreReading.ReadAsync(configuration, cluster, points, invocation.ProgramEnvironment, cancellationToken)
             );
             var usable = seen.Listing.UsableSince();
-            var copies = await CopiesAsync(points.Segments, usable, CoveredWindow.Of(runs, usable));
+            var copies = await CopiesAsync(points, usable, CoveredWindow.Of(runs, usable));
             seen = seen.With(seen.Newest?.Point.Manifest.Findings.Where(PointGaps.IsInconsistency) ?? [])
                 .WithRefillFrom(copies.Where(copy => copy.Newest is not null).MaxBy(copy => copy.Newest)?.Name);
             var verdict = ClusterVerdict.Of(seen, cluster.Continuous, [.. copies.SelectMany(Behind)], seen.At);
@@ -83,10 +83,10 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
         }
 
         Task<IReadOnlyList<ListedCopy>> CopiesAsync(
-            SegmentReader? segments,
+            ConfiguredPoints? primary,
             IReadOnlyList<(RecoveryPointId Id, DateTimeOffset Time)> usable,
             IReadOnlyList<CoveredWindow> covered
-        ) => ListedCopies.ReadAsync(invocation, configuration, cluster, segments, usable, covered, cancellationToken);
+        ) => ListedCopies.ReadAsync(invocation, configuration, cluster, primary, usable, covered, cancellationToken);
     }
 
     private static ListedCopy WithoutLag(ListedCopy copy) =>

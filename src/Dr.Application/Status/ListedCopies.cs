@@ -3,6 +3,7 @@ using Dr.Copies;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
+using Dr.Proofs;
 using Dr.Protection;
 using Dr.Segments;
 using Dr.Stores;
@@ -19,7 +20,7 @@ public static class ListedCopies
         Invocation invocation,
         DrConfiguration configuration,
         ClusterOptions cluster,
-        SegmentReader? primary,
+        ConfiguredPoints? primary,
         IReadOnlyList<(RecoveryPointId Id, DateTimeOffset Time)> usable,
         IReadOnlyList<CoveredWindow> covered,
         CancellationToken cancellationToken
@@ -47,11 +48,12 @@ public static class ListedCopies
             {
                 return
                     listed.Problem is null
-                    && await FindOnlyInCopyAsync(primary, reading, covered, cancellationToken) is { } source
+                    && primary is not null
+                    && await FindOnlyInCopyAsync(primary, reading, covered, cancellationToken) is { } newer
                     ? listed with
                     {
                         Problem =
-                            $"it has changes of {source} that the primary store lacks; restore with `--store {copy.Name}`, and see runbooks/store-lost.md",
+                            $"it has {newer} that the primary store lacks; restore with `--store {copy.Name}`, and see runbooks/store-lost.md",
                         Differs = true,
                     }
                     : listed;
@@ -66,24 +68,33 @@ public static class ListedCopies
 
     // The primary is asked after the copy, because both grow meanwhile. Earlier chains may have been pruned from it.
     private static async Task<string?> FindOnlyInCopyAsync(
-        SegmentReader? primary,
+        ConfiguredPoints primary,
         StoreReading copy,
         IReadOnlyList<CoveredWindow> covered,
         CancellationToken cancellationToken
     )
     {
+        if (
+            copy.Protection.Newest?.Point.Id is { } id
+            && await primary.Catalog.ReadRecentAsync(DateTimeOffset.MaxValue, cancellationToken) is [var own, ..]
+            && own.Id < id
+        )
+        {
+            return $"a newer point, {id},";
+        }
+
         var newest = copy.Protection.Newest?.Point.CompletedAt;
-        foreach (var run in primary is null ? [] : copy.Runs.Reverse().DistinctBy(run => run.Chain.Source))
+        foreach (var run in copy.Runs.Reverse().DistinctBy(run => run.Chain.Source))
         {
             if (
                 run.Last is { } last
                 && last.Until >= newest
                 && !covered.Any(window => window.Source == last.Source && window.Chain > last.Chain)
-                && (await primary!.FirstIntactAsync(run.Chain, [last.Number], cancellationToken))?.OwnDigest
+                && (await primary.Segments.FirstIntactAsync(run.Chain, [last.Number], cancellationToken))?.OwnDigest
                     != last.OwnDigest
             )
             {
-                return last.Source;
+                return $"changes of {last.Source}";
             }
         }
 
@@ -114,6 +125,8 @@ public static class ListedCopies
         var isArchived = points is [{ Archived: not null }, ..];
         var loss =
             points.FirstOrDefault(entry => !entry.IsComplete) is { } damaged ? $"it lacks data of {damaged.Point.Id}"
+            : points.FirstOrDefault(entry => entry.State == PointState.Suspect) is { } failed
+                ? $"its point {failed.Point.Id} did not pass its last check"
             : isArchived ? "its newest point must be retrieved first"
             : seen.Listing.Findings.FirstOrDefault(finding => finding.Severity == Severity.Critical) is { } unreadable
                 ? $"its point {unreadable.Subject} cannot be used"

@@ -14,7 +14,7 @@ internal static class ProtectionRules
             ? [.. seen.Listing.Findings, Nothing(seen)]
             :
             [
-                .. seen.Listing.Findings,
+                .. Unreadable(seen),
                 .. RecoveryPoint(seen),
                 .. RecoveryTime(seen),
                 .. NewestPoint(seen),
@@ -25,6 +25,20 @@ internal static class ProtectionRules
                 .. Unchecked(seen),
                 .. OfflineIdentities.Evaluate(seen),
             ];
+
+    // Like damage of an older point, this does not keep a restore from using a newer one.
+    private static IEnumerable<Finding> Unreadable(ClusterProtection seen)
+    {
+        var usable = seen.Past.FirstOrDefault(entry => entry.State != PointState.Suspect)?.Point.Id;
+        return seen.Listing.Findings.Select(finding =>
+            finding.Code == Codes.Point.Unreadable && RecoveryPointId.Parse(finding.Subject) < usable
+                ? finding with
+                {
+                    Severity = Severity.Warning,
+                }
+                : finding
+        );
+    }
 
     private static Finding Nothing(ClusterProtection seen) =>
         new(

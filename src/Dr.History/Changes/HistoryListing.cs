@@ -57,7 +57,12 @@ public sealed class HistoryListing(StoredHistory history)
 
         var listed = changes.FindAll(change => WithRoutine || !change.IsRoutine);
         listed = Patches is null ? listed : await Patches.AddAsync(listed, cancellationToken);
-        return new HistoryReport(since, until, Group(listed), changes.Count - listed.Count);
+        return new HistoryReport(since, until, Group(listed), changes.Count - listed.Count)
+        {
+            UnknownBefore = until
+                .Keys.Where(part => history.StartOf(part) > since)
+                .ToDictionary(part => part, history.StartOf),
+        };
     }
 
     /// <summary>Pure.</summary>

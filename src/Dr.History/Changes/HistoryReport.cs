@@ -13,7 +13,12 @@ public sealed record HistoryReport(
     IReadOnlyDictionary<string, DateTimeOffset> Until,
     IReadOnlyList<HistoryEntry> Entries,
     long Hidden
-);
+)
+{
+    /// <summary>By part: where the history that Dr could read begins, if that is after <see cref="Since"/>.</summary>
+    public IReadOnlyDictionary<string, DateTimeOffset> UnknownBefore { get; init; } =
+        new Dictionary<string, DateTimeOffset>();
+}
 
 /// <summary>Changes of one kind that follow each other closely.</summary>
 /// <param name="Before">The option of <c>restore</c> that gives the state just before them, with its value.</param>

@@ -3,7 +3,6 @@ using Dr.Application.Continuous;
 using Dr.Catalogs;
 using Dr.Errors;
 using Dr.History.Browsing;
-using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Segments;
@@ -32,7 +31,7 @@ public sealed class StateChoice(
     /// <param name="source">A source whose changes may be followed.</param>
     public async Task CatchUpAsync(string source, CancellationToken cancellationToken)
     {
-        var (now, timeout) = (clock.GetUtcNow(), (3 * continuous.Every) + TimeSpan.FromSeconds(15));
+        var (now, timeout) = (clock.GetUtcNow(), continuous.CatchUpTimeout);
         var chain = (await points.Segments.OutlineAsync(source, cancellationToken)).LastOrDefault();
         var last = chain is null
             ? null
@@ -141,10 +140,10 @@ public sealed class StateChoice(
         };
     }
 
-    private static DrException NothingDeleted(ItemPath item, DateTimeOffset since) =>
+    private DrException NothingDeleted(ItemPath item, StoredHistory history) =>
         new(
             ErrorCode.Usage,
-            $"nothing of {item} was deleted since {HumanText.Time(since)}",
+            $"nothing of {item} was deleted {history.Searched(item.Part, Since)}",
             $"`dr-restore history {item}` shows its changes; to undo one, use --at and --overwrite"
         );
 
@@ -235,7 +234,7 @@ public sealed class StateChoice(
             }
             else if (beforeDeletion && isCurrent && item.Part == RestoreParts.Objects)
             {
-                throw NothingDeleted(item, Since);
+                throw NothingDeleted(item, history);
             }
         }
 
@@ -244,7 +243,7 @@ public sealed class StateChoice(
             beforeDeletion
             && deletions.Count == 0
             && items.FirstOrDefault(item => IsCurrent(history.SourceOf(item.Part))) is { } untouched
-            ? throw NothingDeleted(untouched, Since)
+            ? throw NothingDeleted(untouched, history)
             : deletions;
     }
 }

@@ -46,6 +46,9 @@ public sealed class StoredHistory(
                 .Select(entry => entry.Point),
         ];
 
+    /// <summary>Where the history of a part begins that this machine can read.</summary>
+    public DateTimeOffset StartOf(string part) => Readable(SourceOf(part))[^1].StartedAt;
+
     /// <summary>The source that has the history of a part. etcd has that of objects, with their Secrets.</summary>
     public string SourceOf(string part) =>
         part == RestoreParts.Objects && PointsWith(RestoreParts.Etcd).Count > 0 ? RestoreParts.Etcd : part;
@@ -99,7 +102,7 @@ public sealed class StoredHistory(
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        if (PointsWith(part) is not [_, ..] stored)
+        if (Readable(part) is not [_, ..] stored)
         {
             throw new DrException(
                 ErrorCode.NoSuchPoint,
@@ -154,7 +157,7 @@ public sealed class StoredHistory(
         );
         return new DrException(
             ErrorCode.Usage,
-            $"{query} matches nothing that has existed since {HumanText.Time(since)}",
+            $"{query} matches nothing that has existed {Searched(query.Part, since)}",
             (
                 nearest.Count > 0
                     ? $"the nearest names are {string.Join(", ", nearest.Select(name => query with { Name = name }))}; "
@@ -162,6 +165,29 @@ public sealed class StoredHistory(
             ) + "`dr-restore history --since TIME` looks further back"
         );
     }
+
+    /// <summary>The interval that ends with a point; null if it is the oldest that this machine can read.</summary>
+    internal async Task<HistoryInterval?> IntervalBeforeAsync(
+        string part,
+        RecoveryPoint point,
+        CancellationToken cancellationToken
+    ) =>
+        Readable(part).Find(earlier => earlier.Id < point.Id) is { } start
+            ? await IntervalAsync(part, start, point, cancellationToken)
+            : null;
+
+    // On a new machine, only the rescue kit opens the earlier points. If it is needed for the newest too, reading that one says so.
+    private List<RecoveryPoint> Readable(string part)
+    {
+        var reader = points.Opening();
+        return [.. PointsWith(part).TakeWhile((point, index) => index == 0 || reader.CanOpen(point.Manifest.Contents))];
+    }
+
+    /// <summary>How far back a search since that time has really looked.</summary>
+    internal string Searched(string part, DateTimeOffset since) =>
+        StartOf(part) > since
+            ? $"since {HumanText.Time(StartOf(part))}, where the history that this machine can read begins"
+            : $"since {HumanText.Time(since)}";
 
     private async Task<HistoryInterval> IntervalAsync(
         string part,

@@ -1,4 +1,8 @@
+using Dr.Errors;
+using Dr.History.Browsing;
+using Dr.History.Changes;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.Wording;
 using Dr.Sources.Kubernetes.Comparison;
 
 namespace Dr.History.Undo;
@@ -16,6 +20,31 @@ internal sealed record Mistake(IReadOnlyList<Removal> Members, IReadOnlyList<Rem
 
     /// <summary>Only controllers usually delete its objects, so an earlier deletion may be the one that is meant.</summary>
     public bool IsWeak { get; init; }
+
+    /// <exception cref="DrException">It cannot be determined (<see cref="ErrorCode.Usage"/>).</exception>
+    public HistoryChange StartOf(ItemPath item, ObjectNames names)
+    {
+        if (First is { IsCompared: false, Facts.Lock: not null } && First.Last.Name.Type == ApiTypes.Namespaces)
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                $"cannot determine when the deletion of {item} began: the cluster encrypts Namespace objects, and this machine cannot decrypt them",
+                $"find the moment with `dr-restore history {item}`, and give it with --at"
+            );
+        }
+
+        if (Rival is { } rival)
+        {
+            var (one, other) = rival.Order < First.Order ? (rival, First) : (First, rival);
+            throw new DrException(
+                ErrorCode.Usage,
+                $"{item} has two deletions: that of {names.Of(one.Last.Name)} at {HumanText.Time(one.Time)}, and that of {names.Of(other.Last.Name)} at {HumanText.Time(other.Time)}",
+                $"instead of --before-deletion, use `{one.Option}` for the first, or `{other.Option}` for the second"
+            );
+        }
+
+        return First.ToChange(names.Of(First.Last.Name));
+    }
 }
 
 /// <summary>Finds the last mistake that has removed objects of one requested item. Pure.</summary>

@@ -2,8 +2,6 @@ using Dr.Errors;
 using Dr.History.Browsing;
 using Dr.History.Changes;
 using Dr.History.Decoding;
-using Dr.Infrastructure.KubernetesApi;
-using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Sources.Kubernetes.Comparison;
@@ -24,6 +22,7 @@ public sealed class ObjectResolution : IDisposable
     private readonly ObjectNames _names;
     private readonly TimelineReader _reader;
     private readonly StateDecoder _decoder;
+    private readonly UnreadHistory _unread;
     private Timeline? _timeline;
     private Mistake?[] _mistakes;
     private bool _isCurrent;
@@ -35,11 +34,15 @@ public sealed class ObjectResolution : IDisposable
         _selections = _items.ConvertAll(item => new ObjectSelection([], [item.Name]));
         _mistakes = new Mistake?[_items.Count];
         _names = new(history.Types);
+        _unread = new(history);
         _reader = new(_selections, history.Types, history.Scratch);
         _decoder = new(_reader, sandbox, _selections);
     }
 
     private bool HasPrograms => _sandbox.FindMissingProgram(RestoreParts.Objects) is null;
+
+    /// <summary>Whether etcd has the objects below another prefix than the one at which a sandbox reads them.</summary>
+    public bool HasOtherPrefix => _timeline is not null && !_reader.IsDecodable;
 
     private bool IsCopy => _request.Options.As is not null;
 
@@ -96,7 +99,7 @@ public sealed class ObjectResolution : IDisposable
         catch (IntegrityException exception)
             when (outcomes.Count > 0 && outcomes.TrueForAll(outcome => outcome.IsUsable))
         {
-            _note($"earlier deletions are not known: {exception.Message}");
+            _unread.Add("earlier", exception);
         }
 
         await WidenAsync(outcomes.SelectMany(outcome => outcome.Mistake?.Members ?? []), cancellationToken);
@@ -107,7 +110,7 @@ public sealed class ObjectResolution : IDisposable
         {
             found[item] = outcome switch
             {
-                { Mistake: { } mistake } => StartOf(item, mistake),
+                { Mistake: { } mistake } => mistake.StartOf(item, _names),
                 { Exists: true } => null,
                 _ => throw await _history.UnknownAsync(item, since, cancellationToken),
             };
@@ -146,7 +149,7 @@ public sealed class ObjectResolution : IDisposable
         if (isNamed)
         {
             await ReadFromAsync(source, cancellationToken);
-            var order = _timeline!.OrderAfter(end);
+            var order = _timeline!.OrderAfter(end, source.Point.Id);
             await WidenAsync(
                 _timeline.Removals.Where(removal => removal.Order >= order && removal.Facts.Items.Count > 0),
                 cancellationToken
@@ -169,7 +172,7 @@ public sealed class ObjectResolution : IDisposable
             {
                 choice.AddState(
                     item,
-                    isNamed ? timeline.OrderAfter(end) : Timeline.End,
+                    isNamed ? timeline.OrderAfter(end, source.Point.Id) : Timeline.End,
                     isNamed ? source.At ?? source.Point.StartedAt : null
                 );
             }
@@ -178,36 +181,15 @@ public sealed class ObjectResolution : IDisposable
         await new Dependencies(timeline, choice, _decoder, _isCurrent, IsCopy).AddAsync(cancellationToken);
         return new ResolvedList(choice, _decoder, _names, IsCopy).Create() with
         {
-            Findings = [.. ObjectSandbox.Older(decoder.Client, ObjectsFacts.Of(source.Point.Manifest))],
+            Findings =
+            [
+                .. ObjectSandbox.Older(decoder.Client, ObjectsFacts.Of(source.Point.Manifest)),
+                .. IsCopy ? [] : _unread.Report(_reader.Intervals[0].Start.Point),
+            ],
         };
     }
 
     public void Dispose() => _reader.Dispose();
-
-    private HistoryChange StartOf(ItemPath item, Mistake mistake)
-    {
-        var first = mistake.First;
-        if (first is { IsCompared: false, Facts.Lock: not null } && first.Last.Name.Type == ApiTypes.Namespaces)
-        {
-            throw new DrException(
-                ErrorCode.Usage,
-                $"cannot determine when the deletion of {item} began: the cluster encrypts Namespace objects, and this machine cannot decrypt them",
-                $"find the moment with `dr-restore history {item}`, and give it with --at"
-            );
-        }
-
-        if (mistake.Rival is { } rival)
-        {
-            var (one, other) = rival.Order < first.Order ? (rival, first) : (first, rival);
-            throw new DrException(
-                ErrorCode.Usage,
-                $"{item} has two deletions: that of {_names.Of(one.Last.Name)} at {HumanText.Time(one.Time)}, and that of {_names.Of(other.Last.Name)} at {HumanText.Time(other.Time)}",
-                $"instead of --before-deletion, use `{one.Option}` for the first, or `{other.Option}` for the second"
-            );
-        }
-
-        return first.ToChange(_names.Of(first.Last.Name));
-    }
 
     // Reading all namespaces takes longer, so it is done only for removals that may have reached them.
     private async Task WidenAsync(IEnumerable<Removal> removals, CancellationToken cancellationToken)
@@ -235,7 +217,7 @@ public sealed class ObjectResolution : IDisposable
         catch (DrException exception)
             when (exception.Code is ErrorCode.Damaged or ErrorCode.NoSuchPoint || exception is KeyException)
         {
-            _note($"later deletions are not known: {exception.Message}");
+            _unread.Add("later", exception);
             _reader.Clear();
         }
 
@@ -243,6 +225,23 @@ public sealed class ObjectResolution : IDisposable
         {
             var replay = source.Replays.GetValueOrDefault(RestoreParts.Etcd);
             await PrependAsync(new(RestoreParts.Etcd, source, replay, null), cancellationToken);
+        }
+
+        // A point that was taken during an incident must not hide its first deletions.
+        try
+        {
+            if (
+                !IsCopy
+                && source.At - source.Point.StartedAt <= MistakeSearch.Recent
+                && await _history.IntervalBeforeAsync(RestoreParts.Etcd, source.Point, cancellationToken) is { } earlier
+            )
+            {
+                await PrependAsync(earlier, cancellationToken);
+            }
+        }
+        catch (IntegrityException exception)
+        {
+            _unread.Add("earlier", exception);
         }
     }
 

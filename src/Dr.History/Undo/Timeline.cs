@@ -53,9 +53,11 @@ internal sealed class Timeline
     public IReadOnlyList<ObjectState> Of(string key) => _byKey[key];
 
     /// <summary>The order of the first change after a revision.</summary>
-    /// <param name="revision">Null for the start.</param>
-    public int OrderAfter(long? revision) =>
-        _changes.FirstOrDefault(change => !(change.After < revision))?.Order ?? End;
+    /// <param name="revision">Null for the point itself.</param>
+    /// <param name="point">The one from which that revision is reached.</param>
+    public int OrderAfter(long? revision, RecoveryPointId point) =>
+        _changes.FirstOrDefault(change => change.Interval.Start.Point.Id >= point && !(change.After < revision))?.Order
+        ?? End;
 
     public string? KeyOf(ObjectNeed need) => _keys.GetValueOrDefault(need);
 

@@ -26,4 +26,7 @@ public sealed class FileSystemStoreOptions : IStoreSettings
 
     public (IStoreSettings, string) MovedFrom(IStoreSettings old, string oldPrefix, string prefix) =>
         (this, Directory.Exists(Path.Combine(Root, oldPrefix)) ? oldPrefix : "");
+
+    public (string, IReadOnlyList<(string, string?)>) ToKeys() =>
+        ("file", [("directory", Root), ("mountPoint", MountPoint)]);
 }

@@ -1,3 +1,5 @@
+using Dr.Infrastructure.Redaction;
+
 namespace Dr.Infrastructure.Hosts;
 
 /// <summary>How a command ended.</summary>
@@ -6,7 +8,8 @@ public sealed record HostResult(int ExitCode, string Output, string Error)
     public bool Succeeded => ExitCode == 0;
 
     /// <summary>The last line of output, preferring stderr, where most tools print the reason.</summary>
-    public string LastLine => Last(Error) ?? Last(Output) ?? $"exit code {ExitCode} with no output";
+    public string LastLine =>
+        ServerText.WithoutSecrets(Last(Error) ?? Last(Output) ?? $"exit code {ExitCode} with no output");
 
     /// <summary>The output of a command that must succeed.</summary>
     /// <param name="attempt">What was attempted, for the message: <c>read /etc/x</c>.</param>

@@ -93,9 +93,14 @@ public sealed class ApiClient : IDisposable
 
     /// <summary>Server-side apply: creates the object, or sets the given fields regardless of their current manager.</summary>
     /// <param name="name">Which object; its body must carry apiVersion, kind and the same name, and no managedFields.</param>
-    public Task<ApiAnswer> ApplyAsync(ObjectName name, ReadOnlyMemory<byte> body, CancellationToken cancellationToken)
+    public Task<ApiAnswer> ApplyAsync(
+        ObjectName name,
+        ReadOnlyMemory<byte> body,
+        CancellationToken cancellationToken,
+        JsonObject? existing = null
+    )
     {
-        var request = Write(HttpMethod.Patch, $"apply {name}", ApiPath.Of(name), body, ApiWrite.Plain);
+        var request = Write(HttpMethod.Patch, $"apply {name}", ApiPath.Of(name), body, new() { Existing = existing });
         return AnswerAsync(
             request with
             {
@@ -123,10 +128,11 @@ public sealed class ApiClient : IDisposable
     public Task<ApiAnswer> ReplaceAsync(
         ObjectName name,
         ReadOnlyMemory<byte> body,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        JsonObject? existing = null
     ) =>
         AnswerAsync(
-            Write(HttpMethod.Put, $"replace {name}", ApiPath.Of(name), body, ApiWrite.Plain),
+            Write(HttpMethod.Put, $"replace {name}", ApiPath.Of(name), body, new() { Existing = existing }),
             cancellationToken
         );
 
@@ -138,7 +144,13 @@ public sealed class ApiClient : IDisposable
             {
                 using (response)
                 {
-                    return new ApiAnswer(await response.ReadAllAsync()) { Warnings = response.Warnings };
+                    return new ApiAnswer(await response.ReadAllAsync())
+                    {
+                        Warnings =
+                        [
+                            .. response.Warnings.Select(text => ObjectMessages.Filter(text, request.Subjects())),
+                        ],
+                    };
                 }
             },
             cancellationToken
@@ -214,6 +226,11 @@ public sealed class ApiClient : IDisposable
         }
 
         var full = ApiPath.With(path, ("fieldManager", ApiWrite.FieldManager), ("dryRun", how.DryRun ? "All" : null));
-        return new ApiRequest(attempted, method, full) { Body = body, MayBeMissing = true };
+        return new ApiRequest(attempted, method, full)
+        {
+            Body = body,
+            Existing = how.Existing,
+            MayBeMissing = true,
+        };
     }
 }

@@ -1,3 +1,6 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
 namespace Dr.Infrastructure.KubernetesApi;
 
 /// <summary>One request to an API server.</summary>
@@ -11,6 +14,9 @@ public sealed record ApiRequest(string Attempted, HttpMethod Method, string Path
     public const string MetadataList = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
 
     public ReadOnlyMemory<byte>? Body { get; init; }
+
+    /// <inheritdoc cref="ApiWrite.Existing"/>
+    public JsonObject? Existing { get; init; }
 
     public string ContentType { get; init; } = Json;
 
@@ -39,5 +45,18 @@ public sealed record ApiRequest(string Attempted, HttpMethod Method, string Path
         }
 
         return message;
+    }
+
+    /// <summary>The objects whose values the response may quote.</summary>
+    internal JsonNode?[] Subjects()
+    {
+        try
+        {
+            return [Existing, Body is { } body ? new ApiAnswer(body).ToJson() : null];
+        }
+        catch (JsonException)
+        {
+            return [];
+        }
     }
 }

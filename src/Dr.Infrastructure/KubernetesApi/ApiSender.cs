@@ -124,7 +124,7 @@ internal sealed class ApiSender(
         }
 
         var body = await response.ReadAllAsync(MaxErrorBytes);
-        var status = ApiStatus.Parse((int)response.Status, body.Span);
+        var status = ApiStatus.Parse((int)response.Status, body.Span, request.Subjects());
         status = status with { RetryAfter = RetryAfter(response.Headers) ?? status.RetryAfter };
         throw ClusterErrorMap.OfStatus(request.Attempted, transport.Server, status);
     }

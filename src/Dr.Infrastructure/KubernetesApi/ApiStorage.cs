@@ -45,7 +45,7 @@ public static class ApiStorage
         catch (ClusterException exception)
         {
             // The requests that follow report any other problem.
-            return exception.Status?.Message.Contains("[-]etcd ", StringComparison.Ordinal) == true;
+            return exception.Status?.Mentions("[-]etcd ") == true;
         }
     }
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace Dr.Infrastructure.KubernetesApi;
 
 /// <summary>The options of a write request.</summary>
@@ -13,4 +15,7 @@ public sealed record ApiWrite
 
     /// <summary>For a merge: for example <c>status</c>; null for the object itself.</summary>
     public string? Subresource { get; init; }
+
+    /// <summary>The object before the write, if it was read. Its values are kept out of errors and warnings.</summary>
+    public JsonObject? Existing { get; init; }
 }

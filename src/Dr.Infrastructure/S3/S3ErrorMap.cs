@@ -7,6 +7,7 @@ using Amazon.Runtime;
 using Amazon.Runtime.Internal;
 using Amazon.S3;
 using Dr.Errors;
+using Dr.Infrastructure.Redaction;
 using Dr.Stores;
 
 namespace Dr.Infrastructure.S3;
@@ -82,7 +83,8 @@ internal sealed class S3ErrorMap(S3StoreOptions options, TimeProvider clock)
 
     private (StoreErrorKind Kind, string Reason, string Hint) EvaluateAnswer(AmazonS3Exception answer)
     {
-        var reason = $"{answer.ErrorCode ?? "no code"} ({(int)answer.StatusCode}) {answer.Message}".TrimEnd();
+        var reason =
+            $"{answer.ErrorCode ?? "no code"} ({(int)answer.StatusCode}) {ServerText.Filter(answer.Message)}".TrimEnd();
         var (kind, hint) = answer.ErrorCode switch
         {
             "NoSuchBucket" => (StoreErrorKind.Failed, $"create the bucket {options.Bucket}, or correct its name"),

@@ -142,4 +142,7 @@ public sealed record S3StoreOptions : IStoreSettings
 
     public (IStoreSettings, string) MovedFrom(IStoreSettings old, string oldPrefix, string prefix) =>
         (Endpoint is null && old is S3StoreOptions server ? server with { Bucket = Bucket } : this, prefix);
+
+    public (string, IReadOnlyList<(string, string?)>) ToKeys() =>
+        ("s3", [("bucket", Bucket), ("endpoint", Endpoint?.OriginalString), ("pathStyle", PathStyle ? "true" : null)]);
 }

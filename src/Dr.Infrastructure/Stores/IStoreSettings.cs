@@ -24,6 +24,9 @@ public interface IStoreSettings
     /// <summary>Where people find it.</summary>
     string Describe(string prefix);
 
+    /// <summary>Its section in dr.yaml, and the keys there that say where it is. A null value is the default.</summary>
+    (string Section, IReadOnlyList<(string Key, string? Value)> Keys) ToKeys();
+
     /// <summary>Sends no request.</summary>
     IObjectStore Open(ProgramEnvironment environment, StoreLimits? limits);
 

@@ -97,7 +97,7 @@ public sealed class VerifyClusterAction(string name, IRebuiltCluster cluster) : 
                     node.TextAt("metadata", "name")!,
                     node.Condition("Ready") is var ready && ready.TextAt("status") == "True"
                         ? null
-                        : ready.TextAt("message") ?? "it has not reported its status"
+                        : ObjectMessages.Filter(ready.TextAt("message")) ?? "it has not reported its status"
                 ),
             cancellationToken
         );

@@ -26,7 +26,7 @@ public static class BlockedWorkloads
                 (
                     Owner: OwnerOf(item.At("involvedObject")),
                     Time: item.TimeAt("lastTimestamp"),
-                    Text: item.TextAt("message") ?? ""
+                    Text: ObjectMessages.Filter(item.TextAt("message") ?? "")
                 )
             )
             .Where(item => item.Time >= since)

@@ -72,7 +72,9 @@ internal static class PodProblem
         + (ended.TextAt("reason") is { } reason and not "Error" ? $" ({reason})" : "");
 
     private static string? WithMessage(JsonNode? cause) =>
-        cause.TextAt("message") is { } message && cause.TextAt("reason") is { } reason
-            ? $"{reason}: {message}"
-            : cause.TextAt("reason") ?? cause.TextAt("message");
+        ObjectMessages.Filter(
+            cause.TextAt("message") is { } message && cause.TextAt("reason") is { } reason
+                ? $"{reason}: {message}"
+                : cause.TextAt("reason") ?? cause.TextAt("message")
+        );
 }

@@ -24,7 +24,7 @@ public sealed record Workload(string Name, long Desired, long Ready)
             (long?)(content.At("status", "readyReplicas") ?? content.At("status", "numberReady")) ?? 0
         )
         {
-            Failure = content.Condition("ReplicaFailure").TextAt("message"),
+            Failure = ObjectMessages.Filter(content.Condition("ReplicaFailure").TextAt("message"), content),
         };
 
     public static string NameOf(ObjectName name) => $"{name.Type.Kind}/{name.Namespace}/{name.Name}";

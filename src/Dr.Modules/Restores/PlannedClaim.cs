@@ -27,6 +27,12 @@ public sealed record PlannedClaim(string Captured, string Name, ClaimBinding Bin
     /// <summary>For an existing claim that now has other storage: the PersistentVolume that it had. Otherwise null.</summary>
     public FormerVolume? Former { get; init; }
 
+    /// <summary>Null unless the claim is being deleted, and still has its volume. The run creates it again before it does anything else.</summary>
+    public TerminatingClaim? Terminating { get; init; }
+
+    /// <summary>Null unless it is restored into another namespace.</summary>
+    public ClonedNamespace? InClone { get; init; }
+
     /// <summary>Whether the plan has an item for its files.</summary>
     public bool HasFiles { get; init; }
 
@@ -68,6 +74,10 @@ public sealed record PlannedClaim(string Captured, string Name, ClaimBinding Bin
 
 /// <param name="IsRetained">Its storage has outlived the claim, or was meant to.</param>
 public sealed record FormerVolume(string Name, bool IsRetained);
+
+/// <param name="Definition">Without its owners, because one that is gone would have it deleted again.</param>
+/// <param name="ReclaimPolicy">Of its volume.</param>
+public sealed record TerminatingClaim(string Uid, JsonObject Definition, string ReclaimPolicy);
 
 public enum ClaimBinding
 {

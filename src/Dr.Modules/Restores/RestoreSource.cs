@@ -105,6 +105,9 @@ public abstract record RestoreSource
         /// <summary>Data that a request for the newest state includes, and that is known to be missing from this one.</summary>
         public IReadOnlyList<RestoreItem> Lacking { get; init; } = [];
 
+        /// <summary>Copies that may have newer data for a request of the newest state. With a warning, one does.</summary>
+        public IReadOnlyList<Finding> NewerCopies { get; init; } = [];
+
         /// <summary>Reads <see cref="RestoreOrigin.Offsets"/>.</summary>
         public static IEnumerable<(string Source, long Offset)> OffsetsOf(RestoreOrigin origin) =>
             from pair in (origin.Offsets ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries)

@@ -10,6 +10,7 @@ using Dr.Proofs;
 using Dr.Recovery;
 using Dr.Retention;
 using Dr.Runs;
+using Dr.Stores;
 
 namespace Dr.Modules.Sources;
 
@@ -68,11 +69,23 @@ public interface ISourceModule
     /// <summary>What it keeps in that store outside the points; null if it never keeps anything there.</summary>
     ISharedData? SharedData(SourceStorage storage) => null;
 
+    /// <summary>Lets the signing key of this machine continue that data, which an earlier key has written.</summary>
+    /// <returns>An error for each part that it cannot continue.</returns>
+    Task<IReadOnlyList<DrException>> AdmitSigningKeyAsync(SourceStorage storage, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<DrException>>([]);
+
     /// <summary>The objects of that data, for checking and copying them; null if it has none.</summary>
     ISharedObjects? SharedObjects => null;
 
     /// <summary>Whether it also captures data between points, see <see cref="AddCapturesAsync"/>.</summary>
     bool HasCaptures => false;
+
+    /// <summary>When the newest such capture in a store was completed; null if there is none.</summary>
+    Task<DateTimeOffset?> FindLastCaptureAsync(
+        IObjectReader store,
+        StoreLayout layout,
+        CancellationToken cancellationToken
+    ) => Task.FromResult<DateTimeOffset?>(null);
 
     /// <summary>Adds such captures to a point that holds the source.</summary>
     Task<AddedCaptures> AddCapturesAsync(CaptureQuery query, CancellationToken cancellationToken) =>

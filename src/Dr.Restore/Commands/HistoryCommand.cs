@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.History.Changes;
 using Dr.Infrastructure.CommandLine;
@@ -75,6 +76,13 @@ internal sealed class HistoryCommand : DrCommand
         var query = items is [var item]
             ? _what.Complete(invocation, item, await NamespaceAsync(invocation, cancellationToken), history.Types)
             : null;
+        foreach (
+            var copy in await NewerCopies.FindAsync(invocation, points, invocation.Parts().Names, cancellationToken)
+        )
+        {
+            invocation.Warn($"{copy.Message}; {copy.Hint}");
+        }
+
         var report = await invocation.WithProgressAsync(progress =>
             new HistoryListing(history)
             {

@@ -53,7 +53,7 @@ internal sealed class ListCommand : DrCommand
                 invocation,
                 configuration,
                 cluster,
-                points.Segments,
+                points,
                 usable,
                 covered,
                 cancellationToken

@@ -48,7 +48,30 @@ internal sealed class RequestResolution(
         source = resolved.Parts.SequenceEqual(request.Parts)
             ? source
             : await OpenAsync(resolved, objects, cancellationToken);
+        source = objects?.HasOtherPrefix == true ? WithExport(source) : source;
+
+        // If Dr has chosen the moment, an older state is better than a refusal.
+        source = source with
+        {
+            IsExactMoment = source.IsExactMoment && Moment is not null,
+        };
         return (resolved, source with { Lacking = [.. source.Lacking, .. ClaimsWithoutObjects(request, source)] });
+    }
+
+    private static RestoreSource.FromPoint WithExport(RestoreSource.FromPoint source)
+    {
+        var replays = source.Replays.ToDictionary();
+        if (!replays.Remove(RestoreParts.Objects))
+        {
+            return source;
+        }
+
+        var moments = source.Moments.ToDictionary();
+        moments[RestoreParts.Objects] = new(
+            source.Point.StartedAt,
+            "etcd has them below another prefix than /registry, so only the export of a point can be read"
+        );
+        return source with { Replays = replays, Moments = moments };
     }
 
     // Files are restored through their claims, and without stored changes only a point has those.

@@ -3,6 +3,7 @@ using Dr.Application.Configuration;
 using Dr.Application.Continuous;
 using Dr.Application.InputFiles;
 using Dr.Application.Recovery;
+using Dr.Catalogs;
 using Dr.Errors;
 using Dr.History.Decoding;
 using Dr.Infrastructure.CommandLine;
@@ -172,6 +173,10 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
                 source with
                 {
                     Catalog = points.Catalog,
+                    NewerCopies =
+                        text is PointSelector.Latest or PointSelector.LatestProven && !source.IsExactMoment
+                            ? await NewerCopies.FindAsync(invocation, points, needed, cancellationToken)
+                            : [],
                     ReadAllChangesAsync = (part, stop) => changes.AfterAsync(part, source.Point, stop),
                 }
             );

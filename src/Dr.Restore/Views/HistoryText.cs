@@ -37,6 +37,11 @@ internal static class HistoryText
             }
         }
 
+        foreach (var (part, start) in report.UnknownBefore)
+        {
+            yield return $"changes of {part} before {Time(start)} are not known: no usable point that this machine opens is older";
+        }
+
         yield return $"{HumanText.Count(report.Entries.Sum(entry => (long)entry.Changes.Count), "change")} since {Time(report.Since)}"
             + (report.Hidden > 0 ? $", and {report.Hidden} more with --all" : "")
             + $"; stored: {string.Join(", ", report.Until.Select(part => $"{part.Key} up to {Time(part.Value)}"))}";

@@ -30,9 +30,7 @@ internal sealed record CaptureBase(CatalogEntry? Newest, bool HasChanges, bool I
         }
 
         var last = await points.Segments.FirstIntactAsync(chain, chain.Numbers.Reverse(), cancellationToken);
-        var isFollowed =
-            last is { Gap: null }
-            && clock.GetUtcNow() - last.WrittenAt <= (3 * continuous.Every) + TimeSpan.FromSeconds(15);
+        var isFollowed = last is { Gap: null } && clock.GetUtcNow() - last.WrittenAt <= continuous.CatchUpTimeout;
         return new(newest, HasChanges: true, isFollowed);
     }
 

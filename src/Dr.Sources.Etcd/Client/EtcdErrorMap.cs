@@ -1,5 +1,6 @@
 using System.Security.Authentication;
 using Dr.Errors;
+using Dr.Infrastructure.Redaction;
 using Grpc.Core;
 
 namespace Dr.Sources.Etcd.Client;
@@ -33,7 +34,7 @@ internal static class EtcdErrorMap
     public static EtcdException Of(string question, Uri endpoint, RpcException e, string? tlsRefusal) =>
         e.Status.DebugException is { } cause && e.StatusCode is StatusCode.Unavailable or StatusCode.Internal
             ? OfTransport(question, endpoint, cause, tlsRefusal)
-            : OfStatus(question, endpoint, e.StatusCode, e.Status.Detail, e);
+            : OfStatus(question, endpoint, e.StatusCode, ServerText.Filter(e.Status.Detail), e);
 
     public static EtcdException OfStatus(
         string question,

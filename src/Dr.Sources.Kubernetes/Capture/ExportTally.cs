@@ -1,5 +1,6 @@
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.Redaction;
 using Dr.Manifests;
 using Dr.Sources.Kubernetes.Leaks;
 using Dr.Sources.Kubernetes.Model;

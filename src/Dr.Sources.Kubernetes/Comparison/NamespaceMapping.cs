@@ -1,12 +1,17 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Restores;
+using Dr.Sources.Kubernetes.Clones;
 using Dr.Sources.Kubernetes.Leaks;
 
 namespace Dr.Sources.Kubernetes.Comparison;
 
 /// <summary>Moves objects into other namespaces, with their references to their own namespace. Pure.</summary>
-public sealed partial class NamespaceMapping(IReadOnlyDictionary<string, string>? names)
+public sealed partial class NamespaceMapping(
+    IReadOnlyDictionary<string, string>? names,
+    IReadOnlyList<ClonedNamespace>? clones = null
+)
 {
     private const string NameLabel = "kubernetes.io/metadata.name";
     private const string HelmAnnotation = "meta.helm.sh/release-namespace";
@@ -53,6 +58,7 @@ public sealed partial class NamespaceMapping(IReadOnlyDictionary<string, string>
             content.ListAt("subjects").OfType<JsonObject>().ToList().ForEach(RenameSubject);
         }
 
+        Setting.In(name.Type, content).ForEach(setting => setting.Redirect(clones ?? []));
         return mapped;
     }
 

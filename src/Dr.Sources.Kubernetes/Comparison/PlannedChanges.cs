@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
+using Dr.Sources.Kubernetes.Clones;
 using Dr.Sources.Kubernetes.Leaks;
 using Dr.Sources.Kubernetes.Order;
 using Dr.Sources.Kubernetes.Planning;
@@ -21,7 +22,7 @@ public sealed class PlannedChanges(
     private readonly Dictionary<string, PlannedClaim> _claims = (claims ?? []).ToDictionary(claim => claim.Name);
     private readonly ILookup<string?, PlannedClaim> _templates = (claims ?? []).ToLookup(claim => claim.Template);
 
-    public NamespaceMapping Mapping { get; } = new(inventory.NamespaceMapping);
+    public NamespaceMapping Mapping { get; } = new(inventory.NamespaceMapping, inventory.Clones);
 
     /// <summary>The Namespace objects that selected Secrets need.</summary>
     public IEnumerable<ObjectNeed> Needs =>
@@ -54,6 +55,10 @@ public sealed class PlannedChanges(
         else if (name.Type == ApiTypes.Services)
         {
             ClearAddresses($"{name}", content);
+        }
+        else if (_selection.Stopped.Contains($"{name}"))
+        {
+            StoppedWorkloads.Stop(name, content);
         }
 
         return name;

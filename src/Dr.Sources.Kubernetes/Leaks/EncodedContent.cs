@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.IO.Compression;
 using System.Text;
+using Dr.Infrastructure.Redaction;
 
 namespace Dr.Sources.Kubernetes.Leaks;
 

@@ -1,3 +1,5 @@
+using Dr.Infrastructure.Redaction;
+
 namespace Dr.Sources.Kubernetes.Leaks;
 
 /// <summary>A leak with its value. Only a digest of the value is passed on.</summary>

@@ -1,5 +1,6 @@
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.Redaction;
 
 namespace Dr.Sources.Kubernetes.Leaks;
 

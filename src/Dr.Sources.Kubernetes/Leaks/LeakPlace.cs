@@ -1,4 +1,5 @@
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.Redaction;
 
 namespace Dr.Sources.Kubernetes.Leaks;
 

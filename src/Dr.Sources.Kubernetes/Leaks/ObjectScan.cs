@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.Redaction;
 
 namespace Dr.Sources.Kubernetes.Leaks;
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 
 namespace Dr.Sources.Kubernetes.Planning;
@@ -31,6 +32,9 @@ public sealed record ObjectsInventory
 
     /// <summary>Set by <c>restore</c> if it reads etcd's data. It then takes the place of the selection and of the export.</summary>
     public ResolvedObjects? Resolved { get; init; }
+
+    /// <summary>Set by the plan, for each entry of <see cref="NamespaceMapping"/>.</summary>
+    public IReadOnlyList<ClonedNamespace>? Clones { get; init; }
 
     /// <summary>Set by <c>restore</c>: how long the workloads may take to become ready. Zero reports them as not checked.</summary>
     public TimeSpan? Wait { get; init; }

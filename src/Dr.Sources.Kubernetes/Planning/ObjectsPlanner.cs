@@ -25,7 +25,7 @@ public static class ObjectsPlanner
             .. (inventory.NamespaceMapping ?? new Dictionary<string, string>()).Select(pair => new Decision(
                 $"namespace {pair.Key}",
                 $"restored as {pair.Value}",
-                "the original is not changed"
+                "addresses of the original in objects, Secrets and configuration files lead to the clone; Dr does not read those in images or databases"
             )),
             .. inventory.Kind.ChangesOnlySelection ? Targeted(inventory, selection!) : Decisions(inventory),
             .. plan.Claims?.Select(Bound) ?? [],
@@ -74,7 +74,7 @@ public static class ObjectsPlanner
                 : new(
                     "to REPLACE if they differ",
                     HumanText.Count(existing, "object"),
-                    "objects that were created later are not deleted"
+                    "the run keeps their present versions; objects that were created later are not deleted"
                 );
         }
     }
@@ -89,6 +89,8 @@ public static class ObjectsPlanner
             claim.Volume is null ? "gets a NEW volume" : $"uses the PersistentVolume {claim.Volume}",
             claim.Binding switch
             {
+                ClaimBinding.Exists when claim.Terminating is not null =>
+                    "the claim is being deleted; the run retains its volume, and creates the claim again. Do not stop its pods before that",
                 ClaimBinding.Exists => "the claim exists",
                 ClaimBinding.Reattach => "that volume has outlived its claim",
                 ClaimBinding.Replace =>

@@ -45,6 +45,9 @@ public sealed record SelectionPlan(int Objects)
     /// <summary>Copies that would take traffic from their originals, and are left out.</summary>
     public IReadOnlyList<string> Colliding { get; init; } = [];
 
+    /// <summary>Workloads of a clone that are written without running, because they could change data outside it.</summary>
+    public IReadOnlyList<string> Stopped { get; init; } = [];
+
     /// <summary>Services that get another cluster IP.</summary>
     public IReadOnlyList<string> NewClusterIPs { get; init; } = [];
 

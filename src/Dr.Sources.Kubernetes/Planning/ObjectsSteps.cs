@@ -9,6 +9,7 @@ namespace Dr.Sources.Kubernetes.Planning;
 public static class ObjectsSteps
 {
     public const string Preflight = "objects/preflight";
+    public const string KeepVolumes = "objects/keep-volumes";
     public const string Stage = "objects/stage";
     public const string Rehearse = "objects/rehearse";
     public const string Secrets = "objects/secrets";
@@ -45,22 +46,7 @@ public static class ObjectsSteps
             claims?.Any(claim => claim.Binding != ClaimBinding.Exists) == true
         );
         var undo = $"delete the objects with field manager {FieldManager} (kubectl get -o yaml --show-managed-fields)";
-        List<RestoreStep> looking =
-        [
-            new(Preflight, $"run preflight checks on {plan.Target.Server}", [], ReadOnly),
-            new RestoreStep(
-                Stage,
-                "unpack the objects, check each, choose and order them",
-                [Preflight],
-                "remove the run's folder"
-            ).AfterBarriers(PlanBarrier.Isolated),
-            new RestoreStep(
-                Rehearse,
-                $"try with dryRun=All: {Words(inventory.Rehearse)}",
-                [Stage],
-                ReadOnly
-            ).BeforeBarriers(hasClaims ? [PlanBarrier.Staged] : []),
-        ];
+        var looking = Preparing(inventory, plan, claims);
         RestoreStep[] secrets = inventory.WithSecrets
             ?
             [
@@ -98,6 +84,43 @@ public static class ObjectsSteps
                 ).BeforeBarriers(PlanBarrier.Finished),
                 .. inventory.Wait is { } limit ? new[] { Waiting(limit) } : [],
             ];
+    }
+
+    private static List<RestoreStep> Preparing(
+        ObjectsInventory inventory,
+        ObjectsRestorePlan plan,
+        IReadOnlyList<PlannedClaim>? claims
+    )
+    {
+        List<RestoreStep> steps = [new(Preflight, $"run preflight checks on {plan.Target.Server}", [], ReadOnly)];
+        if (claims?.Any(claim => claim.Terminating is not null) == true)
+        {
+            steps.Add(
+                new(
+                    KeepVolumes,
+                    "create the terminating claims again, with their volumes",
+                    [Preflight],
+                    "nothing to undo: no data is changed"
+                )
+            );
+        }
+
+        return
+        [
+            .. steps,
+            new RestoreStep(
+                Stage,
+                "unpack the objects, check each, choose and order them",
+                [steps[^1].Id],
+                "remove the run's folder"
+            ).AfterBarriers(PlanBarrier.Isolated),
+            new RestoreStep(
+                Rehearse,
+                $"try with dryRun=All: {Words(inventory.Rehearse)}",
+                [Stage],
+                ReadOnly
+            ).BeforeBarriers(claims is not null ? [PlanBarrier.Staged] : []),
+        ];
     }
 
     private static RestoreStep Holding(string undo) =>

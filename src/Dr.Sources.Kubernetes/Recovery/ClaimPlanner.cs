@@ -25,12 +25,10 @@ internal sealed class ClaimPlanner(
         var planned = new PlannedClaim(PathOf(claim.Captured), PathOf(claim.Name), ClaimBinding.Provision, null)
         {
             Request = PlannedClaim.RequestOf(claim.Content!, inventory.StorageClasses),
+            InClone = inventory.Clones?.FirstOrDefault(clone => clone.Original == claim.Captured.Namespace),
         };
         var live = await client.FindAsync(claim.Name, cancellationToken);
-        if (live is not null)
-        {
-            TargetSurvey.RefuseTerminating(claim.Name, live);
-        }
+        planned = planned with { Terminating = await FindTerminatingAsync(claim.Name, live, cancellationToken) };
 
         // A claim that an earlier run has left held is planned like a missing one. It needs files, even if the point saw it unbound.
         planned = planned with
@@ -70,6 +68,35 @@ internal sealed class ClaimPlanner(
             : planned;
     }
 
+    private async Task<TerminatingClaim?> FindTerminatingAsync(
+        ObjectName name,
+        JsonObject? live,
+        CancellationToken cancellationToken
+    )
+    {
+        if (
+            inventory.Kind.ExaminesTarget
+            && Terminations.IsTerminating(live)
+            && live.TextAt("status", "phase") == "Bound"
+            && await FindVolumeAsync(client, live.TextAt("spec", "volumeName")!, cancellationToken) is { } volume
+        )
+        {
+            await Terminations.RefuseAsync(client, ObjectName.Of(ApiTypes.Volumes, volume), volume, cancellationToken);
+            var definition = DecodedObjects.Stripped(name, live!.DeepClone().AsObject());
+            definition.RemoveWithin(
+                "metadata",
+                "deletionTimestamp",
+                "deletionGracePeriodSeconds",
+                "ownerReferences",
+                "finalizers"
+            );
+            return new(live.TextAt("metadata", "uid")!, definition, Terminations.PolicyOf(volume)!);
+        }
+
+        await Terminations.RefuseAsync(client, name, live, cancellationToken);
+        return null;
+    }
+
     /// <summary>Binds a new claim to the volume that has survived, or to one made from the captured volume, if that is safe.</summary>
     private async Task<PlannedClaim> WithOwnVolumeAsync(
         SelectedObject claim,
@@ -81,7 +108,7 @@ internal sealed class ClaimPlanner(
         var name = claim.IsCopy ? $"{original}-{claim.Name.Namespace}" : original;
         if (await FindVolumeAsync(client, name, cancellationToken) is { } survivor)
         {
-            return IsFreeFor(survivor, planned)
+            return await IsFreeForAsync(client, survivor, planned, cancellationToken)
                 ? planned with
                 {
                     Binding = ClaimBinding.Reattach,
@@ -137,30 +164,37 @@ internal sealed class ClaimPlanner(
             if (
                 await client.FindAsync(name, cancellationToken) is null
                 && await FindVolumeAsync(client, claim.Volume!, cancellationToken) is { } volume
-                && IsFreeFor(volume, claim)
+                && await IsFreeForAsync(client, volume, claim, cancellationToken)
             )
             {
-                var reference = new JsonObject
-                {
-                    ["namespace"] = name.Namespace,
-                    ["name"] = name.Name,
-                    ["uid"] = null,
-                    ["resourceVersion"] = null,
-                };
-                await new ObjectWriter(client).MergeAsync(
-                    new ObjectName(ApiTypes.Volumes, null, claim.Volume!),
-                    new JsonObject
-                    {
-                        ["metadata"] = new JsonObject
-                        {
-                            ["annotations"] = new JsonObject { [HeldClaims.LentBy] = null },
-                        },
-                        ["spec"] = new JsonObject { ["claimRef"] = reference },
-                    },
-                    cancellationToken
-                );
+                await ReserveAsync(client, claim.Volume!, name, cancellationToken);
             }
         }
+    }
+
+    public static async Task ReserveAsync(
+        ApiClient client,
+        string volume,
+        ObjectName name,
+        CancellationToken cancellationToken
+    )
+    {
+        var reference = new JsonObject
+        {
+            ["namespace"] = name.Namespace,
+            ["name"] = name.Name,
+            ["uid"] = null,
+            ["resourceVersion"] = null,
+        };
+        await new ObjectWriter(client).MergeAsync(
+            new ObjectName(ApiTypes.Volumes, null, volume),
+            new JsonObject
+            {
+                ["metadata"] = new JsonObject { ["annotations"] = new JsonObject { [HeldClaims.LentBy] = null } },
+                ["spec"] = new JsonObject { ["claimRef"] = reference },
+            },
+            cancellationToken
+        );
     }
 
     /// <param name="volume">The one that the claim has now.</param>
@@ -221,7 +255,12 @@ internal sealed class ClaimPlanner(
         }
     }
 
-    private static bool IsFreeFor(JsonObject volume, PlannedClaim claim)
+    private static async Task<bool> IsFreeForAsync(
+        ApiClient client,
+        JsonObject volume,
+        PlannedClaim claim,
+        CancellationToken cancellationToken
+    )
     {
         var (name, owner) = (ObjectName.Of(ApiTypes.Volumes, volume), volume.At("spec", "claimRef"));
         if (
@@ -233,7 +272,7 @@ internal sealed class ClaimPlanner(
             return false;
         }
 
-        TargetSurvey.RefuseTerminating(name, volume);
+        await Terminations.RefuseAsync(client, name, volume, cancellationToken);
         return
             owner.TextAt("uid") is null
             || volume.TextAt("spec", "persistentVolumeReclaimPolicy") == "Retain"
@@ -242,7 +281,7 @@ internal sealed class ClaimPlanner(
             : throw new DrException(
                 ErrorCode.Failed,
                 $"cannot restore the claim {claim.Name} yet: the cluster is about to delete the data of its PersistentVolume {name.Name}",
-                "wait until that volume is gone; or, to keep its data, set its spec.persistentVolumeReclaimPolicy to Retain now"
+                $"keep its data now with {Terminations.RetainCommand(name.Name)}, then run this command again"
             );
     }
 

@@ -81,15 +81,6 @@ internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInven
                     "create it with another path, or with a read-only mount, if the clone needs it"
                 );
             }
-            else if (copy.Name.Type != ApiTypes.Secrets && copy.Name.Namespace is not null && NamesOriginal(copy))
-            {
-                Add(
-                    Severity.Warning,
-                    copy,
-                    $"has an address that ends with .{copy.Captured.Namespace}.svc, so the clone will connect to the original's Services",
-                    "do not start the clone as it is if it may change the original's data"
-                );
-            }
         }
 
         return plan;
@@ -107,13 +98,6 @@ internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInven
             where mount.TextAt("name") == volume.TextAt("name") && !mount.IsTrueAt("readOnly")
             select $"{volume.TextAt("name")} ({source.Key})"
         ).FirstOrDefault();
-
-    private static bool NamesOriginal(SelectedObject copy) =>
-        copy.Content!.Where(member => member.Key != "metadata")
-            .Any(member =>
-                member.Value?.ToJsonString().Contains($".{copy.Captured.Namespace}.svc", StringComparison.Ordinal)
-                == true
-            );
 
     private static string HostsOf(JsonObject route) =>
         string.Join(

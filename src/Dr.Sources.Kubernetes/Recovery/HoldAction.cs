@@ -7,7 +7,7 @@ using Dr.Sources.Kubernetes.Planning;
 namespace Dr.Sources.Kubernetes.Recovery;
 
 /// <summary>Writes the <see cref="HeldClaims"/>. The load writes them again, and reports those that the server rejects.</summary>
-internal sealed class HoldAction(TargetCluster target) : IStepAction
+internal sealed class HoldAction(TargetCluster target, ReplacedObjects replaced) : IStepAction
 {
     public string Name => ObjectsSteps.Claims;
 
@@ -16,7 +16,13 @@ internal sealed class HoldAction(TargetCluster target) : IStepAction
         var held = context.Plan.Claims!.Where(claim => claim.IsHeld).ToList();
         using var client = await target.ConnectAsync(cancellationToken);
         using var staged = StagedObjects.Open(context.Folder);
-        var load = new ObjectLoad(client, await target.TypesAsync(client, cancellationToken), staged, target.Inventory);
+        var load = new ObjectLoad(
+            client,
+            await target.TypesAsync(client, cancellationToken),
+            staged,
+            target.Inventory,
+            replaced
+        );
         await WriteAsync(ApiTypes.Namespaces, claim => claim.Name.Split('/')[0]);
         await WriteAsync(ApiTypes.Volumes, claim => claim.Volume);
         load.Adapt = claim => HeldClaims.Hold(claim, context.Plan.Run);

@@ -8,7 +8,7 @@ using Dr.Sources.Kubernetes.Selection;
 namespace Dr.Sources.Kubernetes.Recovery;
 
 /// <summary>Writes all objects, wave by wave. Each completed wave is recorded, so that a resumed run starts with the next.</summary>
-internal sealed class LoadAction(TargetCluster target, RestoreSource source) : IStepAction
+internal sealed class LoadAction(TargetCluster target, ReplacedObjects replaced, RestoreSource source) : IStepAction
 {
     private const int EachSoMany = 500;
 
@@ -21,7 +21,7 @@ internal sealed class LoadAction(TargetCluster target, RestoreSource source) : I
         using var staged = StagedObjects.Open(context.Folder);
         using var progress = new LoadProgress(context.Folder);
         var decoded = await DecodedObjects.ReadAsync(source, target.Inventory, cancellationToken);
-        var load = new ObjectLoad(client, types, staged, target.Inventory)
+        var load = new ObjectLoad(client, types, staged, target.Inventory, replaced)
         {
             Status = decoded is null ? null : new(client, types, decoded, target.Inventory),
         };
@@ -56,7 +56,7 @@ internal sealed class LoadAction(TargetCluster target, RestoreSource source) : I
             {
                 Findings = [],
             },
-            [.. FindingList.Shorten(all.Findings), .. Notes(load)]
+            [.. FindingList.Shorten(all.Findings), .. Notes(load), .. replaced.Findings]
         );
     }
 

@@ -170,7 +170,7 @@ internal sealed class ObjectExamination(
             Codes.Objects.Terminating,
             $"{one.Name}",
             "is being deleted in the target and will disappear, so it is not restored",
-            "wait until it is gone (its metadata.finalizers say what holds it), then run the restore again"
+            $"if claims go with it, first keep their disks with {Terminations.RetainCommand("NAME")}; wait until it is gone (its metadata.finalizers say what holds it), then run the restore again"
         );
 
     private Finding HasMore(StagedObject one, ObjectVerdict verdict) =>

@@ -107,7 +107,7 @@ internal static class ObjectItems
             $"it has {(claim.Volume is null ? "no volume" : $"the PersistentVolume {claim.Volume}")}, and not the storage that it had in {former.Name}; "
                 + (
                     former.IsRetained
-                        ? $"to get that back, stop its pods, delete the claim, and run `dr-restore restore {ApiTypes.Claims.Kind}/{claim.Name} {OptionFor(inventory, claim)}`"
+                        ? $"to get that back, {(claim.Volume is null ? "" : $"keep the present disk with {Terminations.RetainCommand(claim.Volume)}, ")}stop its pods, delete the claim, and run `dr-restore restore {ApiTypes.Claims.Kind}/{claim.Name} {OptionFor(inventory, claim)}`"
                         : "the point has none of its files, so recover them from the storage system"
                 )
         );
@@ -133,6 +133,7 @@ internal static class ObjectItems
                         is {
                             IsDegrading: true,
                             Code: Codes.Objects.Collision
+                                or Codes.Objects.HistoryUnread
                                 or Codes.Objects.NewerRelease
                                 or Codes.Objects.SelectorUnmatched
                         }
@@ -161,6 +162,14 @@ internal static class ObjectItems
                 when plan.Inventory.RequiredObjects.Existing != ExistingMode.Keep && plan.Parts.Contains("volumes") =>
             [
                 item.AtBest(ItemState.NotChecked, "the point has none of its files, so it keeps its own"),
+            ],
+            ClaimBinding.Exists when claim.Terminating is not null =>
+            [
+                RestoreItem.Kept(
+                    Part,
+                    item.Name,
+                    "it was being deleted, and has its volume back, whose files were not read"
+                ),
             ],
             ClaimBinding.Exists => [],
             ClaimBinding.Replace =>

@@ -7,11 +7,17 @@ using Dr.Sources.Kubernetes.Planning;
 namespace Dr.Sources.Kubernetes.Recovery;
 
 /// <summary>Writes waves of objects concurrently. A rejected object is retried at the end of its wave, then reported.</summary>
-internal sealed class ObjectLoad(ApiClient client, TypeMatch types, StagedObjects staged, ObjectsInventory inventory)
+internal sealed class ObjectLoad(
+    ApiClient client,
+    TypeMatch types,
+    StagedObjects staged,
+    ObjectsInventory inventory,
+    ReplacedObjects replaced
+)
 {
     private const int MaxRounds = 8;
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
-    private readonly ObjectWriter _writer = new(client);
+    private readonly ObjectWriter _writer = new(client) { Replaced = replaced };
     private readonly ObjectChanges _changes = new(inventory);
     private readonly Gates _gates = new(client, inventory);
     private readonly OwnerLinks _owners = new(client, types, staged.Objects);

@@ -21,6 +21,9 @@ internal sealed class ObjectWriter(ApiClient client)
     /// <summary>How many objects were merged because server-side apply rejected them.</summary>
     public int Merged => _merged;
 
+    /// <summary>Gets each object before it is updated or replaced; null to keep none.</summary>
+    public ReplacedObjects? Replaced { get; init; }
+
     /// <exception cref="ClusterException">The server rejects the object or is unreachable.</exception>
     public async Task<ApiAnswer> CreateAsync(ObjectName name, JsonObject content, CancellationToken cancellationToken)
     {
@@ -51,12 +54,13 @@ internal sealed class ObjectWriter(ApiClient client)
         CancellationToken cancellationToken
     )
     {
-        if (isThere && await client.FindAsync(name, cancellationToken) is { } found && IsSame(name, content, found))
+        var found = isThere ? await client.FindAsync(name, cancellationToken) : null;
+        if (found is not null && IsSame(name, content, found))
         {
             return;
         }
 
-        var how = new ApiWrite { DryRun = true };
+        var how = new ApiWrite { DryRun = true, Existing = found };
         try
         {
             await (
@@ -78,7 +82,8 @@ internal sealed class ObjectWriter(ApiClient client)
     /// <inheritdoc cref="CreateAsync"/>
     public async Task<ApiAnswer> UpdateAsync(ObjectName name, JsonObject content, CancellationToken cancellationToken)
     {
-        if (await client.FindAsync(name, cancellationToken) is { } found)
+        var found = await client.FindAsync(name, cancellationToken);
+        if (found is not null)
         {
             // 1.20 gives a stateful set a new version even for a no-op apply, and a resumed run finds thousands of objects already written.
             if (
@@ -91,6 +96,7 @@ internal sealed class ObjectWriter(ApiClient client)
             }
 
             Authorities.Keep(name.Type, found, content);
+            await (Replaced?.KeepAsync(name, found) ?? Task.CompletedTask);
         }
 
         var capabilities = client.Capabilities;
@@ -100,7 +106,7 @@ internal sealed class ObjectWriter(ApiClient client)
         {
             try
             {
-                return await client.ApplyAsync(name, Bytes(content), cancellationToken);
+                return await client.ApplyAsync(name, Bytes(content), cancellationToken, found);
             }
             catch (ClusterException e) when (IsOfApply(e))
             {
@@ -109,7 +115,7 @@ internal sealed class ObjectWriter(ApiClient client)
         }
 
         Interlocked.Increment(ref _merged);
-        return await MergeAsync(name, content, cancellationToken);
+        return await client.MergeAsync(name, Bytes(content), new ApiWrite { Existing = found }, cancellationToken);
     }
 
     /// <summary>Replaces the existing object.</summary>
@@ -133,9 +139,10 @@ internal sealed class ObjectWriter(ApiClient client)
             body["metadata"]!["resourceVersion"] = version;
             ClusterSpecificFields.CarryOver(found!, body.AsObject());
             Authorities.Keep(name.Type, found!, body.AsObject());
+            await (Replaced?.KeepAsync(name, found!) ?? Task.CompletedTask);
             try
             {
-                return await client.ReplaceAsync(name, Bytes(body), cancellationToken);
+                return await client.ReplaceAsync(name, Bytes(body), cancellationToken, found);
             }
             catch (ClusterException e) when (e.Kind == ClusterErrorKind.Conflict && conflicts < MaxConflicts)
             {
@@ -155,7 +162,7 @@ internal sealed class ObjectWriter(ApiClient client)
     public static bool IsSame(ObjectName name, JsonObject content, JsonObject found) =>
         ObjectComparison.WithServed(name.Type, content, found).Count == 0;
 
-    private static byte[] Bytes(JsonNode content) => JsonSerializer.SerializeToUtf8Bytes(content, s_deep);
+    public static byte[] Bytes(JsonNode content) => JsonSerializer.SerializeToUtf8Bytes(content, s_deep);
 
     // An interrupted create may have succeeded. A server that is starting or stopping answers valid requests with 500 or 503.
     private static bool MayBeThere(ClusterException e) =>
@@ -168,6 +175,5 @@ internal sealed class ObjectWriter(ApiClient client)
         && e.Kind is ClusterErrorKind.Invalid or ClusterErrorKind.Unsupported or ClusterErrorKind.Other
         && !IsOfWebhook(e);
 
-    private static bool IsOfWebhook(ClusterException e) =>
-        e.Status?.Message.Contains("webhook", StringComparison.OrdinalIgnoreCase) == true;
+    private static bool IsOfWebhook(ClusterException e) => e.Status?.Mentions("webhook") == true;
 }

@@ -62,15 +62,17 @@ internal sealed class ObjectsRestore(RestoreSetup setup) : IRestorePart
     public IReadOnlyList<IStepAction> Actions(RestorePlan plan, RestoreSource source)
     {
         var target = Target(plan.Inventory);
+        var replaced = new ReplacedObjects(new(setup, plan.Run, source, Name));
         return
         [
             new PreflightAction(target),
+            new KeepVolumesAction(target),
             new StageAction(target, source),
             new RehearseAction(target),
-            new SecretsAction(target, source),
-            new TypesAction(target, setup.Clock),
-            new HoldAction(target),
-            new LoadAction(target, source),
+            new SecretsAction(target, replaced, source),
+            new TypesAction(target, replaced, setup.Clock),
+            new HoldAction(target, replaced),
+            new LoadAction(target, replaced, source),
             new VerifyAction(target, source),
             new ReleaseAction(target),
             new WorkloadsAction(target),

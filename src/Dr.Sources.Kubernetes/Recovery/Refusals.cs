@@ -31,15 +31,12 @@ internal static class Refusals
                 or ClusterErrorKind.Conflict
                 or ClusterErrorKind.Unavailable
                 or ClusterErrorKind.Other
-        && e.Status?.Message.Contains(ExceededQuota, StringComparison.Ordinal) != true;
+        && e.Status?.Mentions(ExceededQuota) != true;
 
     /// <summary>The cluster IPs of the target are from another range.</summary>
     public static bool IsOfRange(ClusterException e) =>
-        e.Status?.Message is { } words
-        && (
-            words.Contains("is not in the valid range", StringComparison.Ordinal)
-            || words.Contains("does not match the current range", StringComparison.Ordinal)
-        );
+        e.Status is { } status
+        && (status.Mentions("is not in the valid range") || status.Mentions("does not match the current range"));
 
     public static Finding Of(ObjectName name, ClusterException e, ObjectsInventory inventory) =>
         new(Severity.Critical, Codes.Objects.Refused, $"{name}", e.Message, HintOf(e, inventory));
@@ -97,7 +94,6 @@ internal static class Refusals
     private static string HintOf(ClusterException e, ObjectsInventory inventory)
     {
         const string Manually = "print it with `dr-restore get`, remove that value, and apply it";
-        var words = e.Status?.Message ?? "";
         return Has(ExceededQuota) || Has("for quota")
                 ? $"raise the quota in the target or remove it, then {Again(inventory)}"
             : IsOfRange(e)
@@ -110,6 +106,6 @@ internal static class Refusals
                 ? $"start the webhook's service, then {Again(inventory)}"
             : e.Hint;
 
-        bool Has(string part) => words.Contains(part, StringComparison.OrdinalIgnoreCase);
+        bool Has(string part) => e.Status?.Mentions(part) == true;
     }
 }

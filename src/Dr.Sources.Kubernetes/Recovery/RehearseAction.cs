@@ -152,6 +152,6 @@ internal sealed class RehearseAction(TargetCluster target) : IStepAction
     private static bool Provides(ObjectName other, ClusterException refusal, JsonObject content) =>
         other.Type.Kind == "PriorityClass"
             ? other.Name == content.TextAt("spec", "priorityClassName")
-                && refusal.Status?.Message.Contains("no PriorityClass with name", StringComparison.Ordinal) == true
+                && refusal.Status?.Mentions("no PriorityClass with name") == true
             : other.Type.Name == AddressRanges && Refusals.IsOfRange(refusal);
 }

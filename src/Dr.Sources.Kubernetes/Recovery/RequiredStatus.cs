@@ -22,7 +22,7 @@ public sealed class RequiredStatus(string file)
         }
         catch (ClusterException refusal)
             when (refusal.Kind == ClusterErrorKind.Invalid
-                && refusal.Status?.Message.Contains("status: Required value", StringComparison.Ordinal) == true
+                && refusal.Status?.Mentions("status: Required value") == true
                 && Find(name) is { } status
             )
         {

@@ -9,7 +9,7 @@ using Dr.Sources.Kubernetes.Selection;
 namespace Dr.Sources.Kubernetes.Recovery;
 
 /// <summary>Writes one Secret. No finding quotes the server, because a webhook may quote the values.</summary>
-internal sealed class SecretWriter(ApiClient client, ObjectsInventory inventory)
+internal sealed class SecretWriter(ApiClient client, ObjectsInventory inventory, ReplacedObjects replaced)
 {
     public const string TokenType = "kubernetes.io/service-account-token";
 
@@ -115,13 +115,15 @@ internal sealed class SecretWriter(ApiClient client, ObjectsInventory inventory)
             return Skipped(name, "exists with other content, and was left unchanged", hint, use.IsSelected);
         }
 
+        await replaced.KeepAsync(name, existing);
+        var previous = existing.DeepClone().AsObject();
         existing["data"] = secret["data"]?.DeepClone();
         foreach (var member in IsResolved ? ["labels", "annotations"] : Array.Empty<string>())
         {
             existing["metadata"]![member] = secret.At("metadata", member)?.DeepClone();
         }
 
-        await client.ReplaceAsync(name, JsonSerializer.SerializeToUtf8Bytes(existing), cancellationToken);
+        await client.ReplaceAsync(name, JsonSerializer.SerializeToUtf8Bytes(existing), cancellationToken, previous);
         return null;
     }
 

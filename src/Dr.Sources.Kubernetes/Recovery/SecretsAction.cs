@@ -13,10 +13,10 @@ namespace Dr.Sources.Kubernetes.Recovery;
 /// Copies Secrets from etcd's data to the target: those that the selection covers, and those that selected objects refer to.
 /// They are held in memory only. They are written before any workload or operator, which might otherwise generate new ones.
 /// </summary>
-internal sealed class SecretsAction(TargetCluster target, RestoreSource source) : IStepAction
+internal sealed class SecretsAction(TargetCluster target, ReplacedObjects replaced, RestoreSource source) : IStepAction
 {
     private readonly ObjectSelection _selection = new(target.Inventory.Namespaces, target.Inventory.Select);
-    private readonly NamespaceMapping _mapping = new(target.Inventory.NamespaceMapping);
+    private readonly NamespaceMapping _mapping = new(target.Inventory.NamespaceMapping, target.Inventory.Clones);
 
     public string Name => ObjectsSteps.Secrets;
 
@@ -39,7 +39,11 @@ internal sealed class SecretsAction(TargetCluster target, RestoreSource source) 
             context.Folder,
             cancellationToken
         );
-        var (written, findings, writer) = (0, new List<Finding>(), new SecretWriter(client, target.Inventory));
+        var (written, findings, writer) = (
+            0,
+            new List<Finding>(),
+            new SecretWriter(client, target.Inventory, replaced)
+        );
         foreach (var (captured, secret, isSelected) in found)
         {
             var name = _mapping.Apply(captured, secret);
@@ -87,7 +91,13 @@ internal sealed class SecretsAction(TargetCluster target, RestoreSource source) 
     )
     {
         using var staged = StagedObjects.Open(folder);
-        var load = new ObjectLoad(client, await target.TypesAsync(client, cancellationToken), staged, target.Inventory);
+        var load = new ObjectLoad(
+            client,
+            await target.TypesAsync(client, cancellationToken),
+            staged,
+            target.Inventory,
+            replaced
+        );
         foreach (var type in types)
         {
             await load.WriteAsync(

@@ -23,6 +23,9 @@ internal sealed class SelectedObjects(ObjectsInventory inventory, DecodedObjects
 
     public List<SelectedObject> All { get; } = [];
 
+    /// <summary>The Secrets of a clone's original that are not selected. They are restored if a selected object refers to them.</summary>
+    public List<SelectedObject> OtherSecrets { get; } = [];
+
     /// <summary>The captured PersistentVolumes, by name.</summary>
     public Dictionary<string, JsonObject> Volumes { get; } = new(StringComparer.Ordinal);
 
@@ -74,6 +77,11 @@ internal sealed class SelectedObjects(ObjectsInventory inventory, DecodedObjects
         else
         {
             _others.Add(name);
+            OtherSecrets.AddRange(
+                _mapping.Of(name) == name
+                    ? []
+                    : [new(name, _mapping.Of(name), secret) { Owners = OwnerReference.Of(secret) }]
+            );
         }
     }
 
@@ -130,7 +138,7 @@ internal sealed class SelectedObjects(ObjectsInventory inventory, DecodedObjects
         var mapped = _mapping.Of(name);
         Reconcilers.Note(name, decoded?.Find(mapped) ?? content, owners);
         var isNeeded = mapped != name || name.Type == ApiTypes.Claims || name.Type == ApiTypes.Services;
-        All.Add(new SelectedObject(name, mapped, isNeeded ? content : null));
+        All.Add(new SelectedObject(name, mapped, isNeeded ? content : null) { Owners = owners });
     }
 }
 
@@ -138,5 +146,7 @@ internal sealed class SelectedObjects(ObjectsInventory inventory, DecodedObjects
 /// <param name="Content">As captured. Null unless it is a claim, a Service or a copy.</param>
 internal sealed record SelectedObject(ObjectName Captured, ObjectName Name, JsonObject? Content)
 {
+    public IReadOnlyList<OwnerReference> Owners { get; init; } = [];
+
     public bool IsCopy => Captured != Name;
 }

@@ -17,6 +17,9 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
     private readonly List<Finding> _notices = [];
     private readonly TargetSurvey _target = new(client, source);
 
+    // Never shortened, because each has the command for one workload.
+    private List<Finding> _ofClones = [];
+
     /// <summary>The plan with the objects in it.</summary>
     /// <exception cref="DrException">The selection matches nothing (<see cref="ErrorCode.Usage"/>), or the target is not ready for it.</exception>
     public async Task<RestorePlan> PlanAsync(
@@ -46,6 +49,7 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
                 : selected.Nothing(source, new ObjectNames(known));
         }
 
+        inventory = await WithClonesAsync(inventory, selected, cancellationToken);
         var selection = Summarize(inventory, selected, obstacle);
         _notices.AddRange(inventory.Resolved?.Findings ?? []);
         _notices.AddRange(selected.Unmatched.Select(Unmatched));
@@ -80,10 +84,22 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
         plan = plan with
         {
             Inventory = plan.Inventory with { Objects = inventory },
-            Notices = [.. plan.Notices, .. FindingList.Shorten(_notices)],
+            Notices = [.. plan.Notices, .. FindingList.Shorten(_notices), .. _ofClones],
         };
         return ObjectsPlanner.Add(plan, facts, target, selection);
     }
+
+    private async Task<ObjectsInventory> WithClonesAsync(
+        ObjectsInventory inventory,
+        SelectedObjects selected,
+        CancellationToken cancellationToken
+    ) =>
+        inventory.NamespaceMapping is { } names
+            ? inventory with
+            {
+                Clones = await CloneSurvey.ListClonesAsync(client, names, selected, cancellationToken),
+            }
+            : inventory;
 
     private async Task<SelectedObjects> ReadAsync(
         ObjectsInventory inventory,
@@ -133,7 +149,13 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
         var selection = new ObjectSelection(inventory.Namespaces, inventory.Select);
         try
         {
-            if (inventory.WithSecrets && selection.MayCover(ApiTypes.Secrets))
+            if (
+                inventory.WithSecrets
+                && (
+                    selection.MayCover(ApiTypes.Secrets)
+                    || (inventory.NamespaceMapping is not null && selected.RefersToSecrets)
+                )
+            )
             {
                 var secrets = await SnapshotSecrets.ListAsync(source, selection.Namespaces, cancellationToken);
                 secrets.ForEach(secret => selected.AddSecret(secret));
@@ -185,6 +207,13 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
         var collisions = new Collisions(client, types, inventory, isSameCluster);
         selection = await collisions.AddAsync(selection, selected.All, cancellationToken);
         _notices.AddRange(collisions.Findings);
+        if (inventory.Clones is not null)
+        {
+            var clones = new CloneSurvey(client, inventory, selected);
+            selection = await clones.AddAsync(selection, isSameCluster, cancellationToken);
+            _ofClones = clones.Findings;
+        }
+
         var (planner, claims) = (
             new ClaimPlanner(client, inventory, selected.Volumes, isSameCluster, source.Origin.At ?? source.CapturedAt),
             new List<PlannedClaim>()

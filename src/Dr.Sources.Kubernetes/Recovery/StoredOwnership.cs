@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Json;
+using Dr.Sources.Kubernetes.Clones;
 using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Planning;
@@ -79,6 +80,8 @@ internal sealed class StoredOwnership(
             return;
         }
 
+        // The data of a Secret is compared with what was written.
+        Setting.In(one.Name.Type, stored).ForEach(setting => setting.Redirect(inventory.Clones ?? []));
         var isWritten = IsWrittenByDr(one, stored, live);
         if (!isWritten && live.TextAt("metadata", "uid") != stored.TextAt("metadata", "uid"))
         {

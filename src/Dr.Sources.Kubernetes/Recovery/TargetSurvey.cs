@@ -21,19 +21,6 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source)
 
     public List<Finding> Findings { get; } = [];
 
-    /// <exception cref="DrException">The object is being deleted.</exception>
-    public static void RefuseTerminating(ObjectName name, JsonObject? found)
-    {
-        if (found.At("metadata", "deletionTimestamp") is not null)
-        {
-            throw new DrException(
-                ErrorCode.Failed,
-                $"cannot restore yet: {name} is still being deleted",
-                $"wait until it is gone; `kubectl describe {name.Type.Name} {name.Name}{(name.Namespace is null ? "" : $" -n {name.Namespace}")}` shows what holds it"
-            );
-        }
-    }
-
     public async Task<(TypeMatch Types, bool IsSameCluster)> ReadAsync(CancellationToken cancellationToken) =>
         _cluster ??= (
             await TargetCluster.DiscoverAsync(client, cancellationToken),
@@ -82,7 +69,7 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source)
                 isSameCluster
                 && !(loss.Kind == LossKind.Missing && restored.Contains(loss.Version.Key))
                 && Found(loss.Version.ToName()) is var found
-                && (found is null || found.At("metadata", "deletionTimestamp") is not null)
+                && (found is null || Terminations.IsTerminating(found))
             )
         );
         return inventory with { Resolved = resolved with { Objects = kept, Losses = [.. losses] } };
@@ -108,7 +95,18 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source)
             .Except(names)
             .ToList();
         await FindAsync(spaces.Concat(names), cancellationToken);
-        spaces.Concat(names).ToList().ForEach(name => RefuseTerminating(name, Found(name)));
+
+        // ClaimPlanner decides about claims.
+        foreach (
+            var name in spaces
+                .Concat(names)
+                .Where(name => name.Type != ApiTypes.Claims)
+                .OrderBy(name => name.Type != ApiTypes.Namespaces)
+        )
+        {
+            await Terminations.RefuseAsync(client, name, Found(name), cancellationToken);
+        }
+
         if (decoded is not null && inventory is { Existing: ExistingMode.Replace, NamespaceMapping: null })
         {
             Findings.AddRange(names.Select(name => Discarded(name, decoded.Find(name))).OfType<Finding>());
@@ -125,7 +123,10 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source)
             .DistinctBy(type => type.Name)
             .ExceptBy(names.Select(name => $"{name}"), DefinitionOf)
             .ToLookup(type => types.For(type) is not null, DefinitionOf);
-        var missing = names.Where(name => Found(name) is null).Select(name => $"{name}").ToList();
+        var missing = names
+            .Where(name => Found(name) is null || Terminations.IsTerminating(Found(name)))
+            .Select(name => $"{name}")
+            .ToList();
         var related = inventory.Resolved?.Objects.Where(item => item.Role is ObjectRole.Related or ObjectRole.Needed);
         return selection with
         {

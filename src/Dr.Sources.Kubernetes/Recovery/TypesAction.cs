@@ -8,7 +8,7 @@ using Dr.Sources.Kubernetes.Selection;
 namespace Dr.Sources.Kubernetes.Recovery;
 
 /// <summary>Writes the definitions of custom types and waits until the server serves them.</summary>
-internal sealed class TypesAction(TargetCluster target, TimeProvider clock) : IStepAction
+internal sealed class TypesAction(TargetCluster target, ReplacedObjects replaced, TimeProvider clock) : IStepAction
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
@@ -22,7 +22,7 @@ internal sealed class TypesAction(TargetCluster target, TimeProvider clock) : IS
         using var staged = StagedObjects.Open(context.Folder);
         var definitions = staged.Objects.Where(item => item.Name.Type.Name == CustomTypes.Definitions).ToList();
         using var progress = new LoadProgress(context.Folder);
-        var load = new ObjectLoad(client, types, staged, target.Inventory);
+        var load = new ObjectLoad(client, types, staged, target.Inventory, replaced);
         var result = await progress.OnceAsync(
             "definitions",
             name => load.WriteAsync(name, definitions, _ => { }, cancellationToken)

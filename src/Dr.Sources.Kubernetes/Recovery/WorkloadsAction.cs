@@ -20,6 +20,7 @@ internal sealed class WorkloadsAction(TargetCluster target) : IStepAction
         var types = Workload.Types.Append(ApiTypes.Pods).Select(type => type.Name).ToList();
         var written = staged
             .Objects.Where(item => types.Contains(item.Name.Type.Name) && !item.IsKept(target.Inventory))
+            .ExceptBy(context.Plan.RequiredObjects.Selection?.Stopped ?? [], item => $"{item.Name}")
             .ToDictionary(item => $"{item.Name}", item => Workload.NameOf(item.Name));
         return StepOutcome.With(
             HumanText.Count(written.Count, "workload"),

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Dr.Errors;
+using Dr.Infrastructure.Redaction;
 using MySqlConnector;
 
 namespace Dr.Sources.MySql.Client;
@@ -61,7 +62,7 @@ internal static class DatabaseErrors
     {
         var deepest = exception.GetBaseException();
         var text = deepest == exception ? exception.Message : $"{exception.Message}: {deepest.Message}";
-        text = QuotedValues.AreIn(number) ? QuotedValues.LeaveOut(text) : text;
+        text = ServerText.Filter(QuotedValues.AreIn(number) ? QuotedValues.LeaveOut(text) : text);
         return exception is MySqlException { SqlState: { Length: > 0 } state } known
             ? $"{text.TrimEnd('.')} (error {known.Number}, {state})"
             : text.TrimEnd('.');

@@ -98,7 +98,8 @@ public static class MySqlPlanner
             {
                 null => "there is none of that name on the server",
                 0 => "the one on the server is empty",
-                { } objects => $"mysql.overwrite is replace: its {objects} tables and views are DROPPED first",
+                { } objects =>
+                    $"mysql.overwrite is replace: its {objects} tables and views are DROPPED first, and the run keeps a dump of the tables",
             }
         );
 

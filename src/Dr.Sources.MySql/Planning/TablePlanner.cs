@@ -62,7 +62,7 @@ public static class TablePlanner
             $"table {table.Schema}.{table.Name}",
             $"restored as {table}",
             table.Exists
-                ? "the existing table is DROPPED once the result is verified"
+                ? $"the existing table is REPLACED; unless the store has all its rows, it stays as {table.Old}"
                 : "there is no table of that name on the server"
         );
 
@@ -91,7 +91,7 @@ public static class TablePlanner
             ).AfterBarriers(PlanBarrier.ServicesStopped),
             new RestoreStep(
                 CheckKeys,
-                "verify keys, triggers and views, then drop the old tables",
+                "verify keys, triggers and views, then drop the old tables that are stored",
                 [Swap],
                 "restore the tables from a newer point"
             ).BeforeBarriers(PlanBarrier.DatabaseRestored, PlanBarrier.Finished),

@@ -120,6 +120,7 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
     {
         var inventory = plan.Inventory.RequiredMySql;
         var server = new TargetServer(inventory);
+        var replaced = new ReplacedSchema(server, new(setup, plan.Run, source, Name));
         var preflight = new PreflightAction(Preflight(plan.Inventory), source);
         IReadOnlyList<IStepAction> actions = source switch
         {
@@ -128,11 +129,11 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
                 preflight,
                 .. TableRestore.Of(inventory, source).Actions(setup.Clock),
             ],
-            RestoreSource.FromPoint point => [preflight, .. Actions(server, new PointScripts(point))],
+            RestoreSource.FromPoint point => [preflight, .. Actions(server, new PointScripts(point), replaced)],
             RestoreSource.FromDump dump =>
             [
                 preflight,
-                new ReplayAction(server, dump.Path, setup.Clock),
+                new ReplayAction(server, dump.Path, replaced, setup.Clock),
                 new VerifyAction(server, null),
                 new ActivateAction(server, new DumpEvents(dump.Path)),
             ],
@@ -258,9 +259,9 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
     private MySqlPreflight Preflight(Inventory inventory) =>
         new(inventory.RequiredMySql, DatabaseFreeSpace.Of(inventory, setup.Clock));
 
-    private IEnumerable<IStepAction> Actions(TargetServer server, PointScripts scripts) =>
+    private IEnumerable<IStepAction> Actions(TargetServer server, PointScripts scripts, ReplacedSchema replaced) =>
         [
-            new SchemaAction(server, scripts, setup.Clock),
+            new SchemaAction(server, scripts, replaced, setup.Clock),
             new LoadAction(server, scripts, setup.Clock),
             new IndexAction(server, scripts, setup.Clock),
             new CodeAction(server, scripts),

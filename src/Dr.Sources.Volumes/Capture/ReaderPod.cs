@@ -77,7 +77,7 @@ internal sealed class ReaderPod : IAsyncDisposable
         catch (ClusterException exception)
         {
             api.Dispose();
-            return exception.Status?.Message.Contains("cannot create resource", StringComparison.Ordinal) == true
+            return exception.Status?.Mentions("cannot create resource") == true
                 ? null
                 : throw new SourceUnavailableException(
                     $"its reader pod cannot be created\n{exception.Message}",

@@ -17,6 +17,55 @@ internal sealed class ResticSetup(VolumeTools tools, SourceStorage storage, Loca
     /// <summary>The last capture that has used the repository, whose password no point may have; null if none is known.</summary>
     public NamespaceCapture? Capture { get; init; }
 
+    /// <summary>Calls <see cref="AddPasswordAsync"/> for every repository of a cluster.</summary>
+    /// <returns>The errors.</returns>
+    public static async Task<IReadOnlyList<DrException>> AddPasswordsAsync(
+        VolumeTools tools,
+        SourceStorage storage,
+        CancellationToken cancellationToken
+    )
+    {
+        var failures = new List<DrException>();
+        await TryAsync(async () =>
+        {
+            var log = CaptureLog.Of(storage);
+            var captures = await log.ListAsync(null, cancellationToken);
+            var listing = await VolumesListing.ReadAsync(storage.Store, storage.Layout, cancellationToken);
+            foreach (
+                var files in listing
+                    .Repositories.Where(repository => repository.Sizes.ContainsKey(ResticFile.Configuration))
+                    .Select(repository => repository.Files)
+            )
+            {
+                var restic = new LocalRestic(
+                    tools,
+                    (await tools.RequireAsync(cancellationToken)).Program,
+                    files,
+                    ResticPassword.Derive(storage)
+                );
+                var last = captures[RepositoryPath.OwnerOf(files.Repository)].FirstOrDefault();
+                var setup = new ResticSetup(tools, storage, restic)
+                {
+                    Capture = last is null ? null : await log.FindAsync(last, cancellationToken),
+                };
+                await TryAsync(() => setup.AddPasswordAsync(cancellationToken));
+            }
+        });
+        return failures;
+
+        async Task TryAsync(Func<Task> work)
+        {
+            try
+            {
+                await work();
+            }
+            catch (DrException exception) when (exception.Code != ErrorCode.Cancelled)
+            {
+                failures.Add(exception);
+            }
+        }
+    }
+
     /// <summary>Adds the password of a new signing key to a repository that exists.</summary>
     /// <exception cref="DrException">This machine cannot open the repository.</exception>
     public async Task AddPasswordAsync(CancellationToken cancellationToken)
@@ -54,7 +103,7 @@ internal sealed class ResticSetup(VolumeTools tools, SourceStorage storage, Loca
 
         throw new KeyException(
             $"cannot open {restic.Files.Description}: its password belongs to another signing key, and no identity here opens a point that holds it",
-            "list the old public key under signing.trusted and an identity of the earlier points under identities, for one backup"
+            "run `dr-service init --kit FILE` with the kit of the earlier points; or list the old public key under signing.trusted and an identity of the earlier points under identities, for one backup"
         );
     }
 

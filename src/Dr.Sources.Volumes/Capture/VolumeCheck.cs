@@ -52,6 +52,7 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
         {
             survey = await VolumeSurvey.ReadAsync(options, context, cancellationToken);
             list.Find(survey.Findings);
+            list.Find(UnmatchedSelectors(survey));
             await CheckUnmountedAsync(survey, cancellationToken);
             return $"{survey.Wanted.Count} to copy, {survey.NotProtected} not protected, {survey.LeftOut.Count} left out";
         }
@@ -74,6 +75,31 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
                 : "the next backup adds the password of the new signing key";
             return $"{program} is version {version}; {state}";
         }
+    }
+
+    // The survey reports hooks and pauses. Of the others, only an entry of `include` leaves data unprotected.
+    private List<Finding> UnmatchedSelectors(VolumeSurvey survey)
+    {
+        VolumeSelector[] selectors =
+        [
+            .. options.Include,
+            .. options.Exclude,
+            .. options.Acknowledged,
+            .. options.MayBeEmpty,
+            .. options.IgnoreDatabases,
+        ];
+        return
+        [
+            .. from selector in selectors
+            where !survey.Cluster.Volumes.Any(selector.Matches)
+            select new Finding(
+                options.Include.Contains(selector) ? Severity.Warning : Severity.Notice,
+                Codes.Volumes.HookUnused,
+                selector.Key,
+                "matches no volume",
+                "correct this selector in dr.yaml, or remove it"
+            ),
+        ];
     }
 
     // All repositories have the same passwords, so one is tried.

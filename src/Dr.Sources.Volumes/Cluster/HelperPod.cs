@@ -42,8 +42,9 @@ internal sealed class HelperPod(ApiClient api, ObjectName name)
                         or "FailedAttachVolume"
                         or "FailedMount"
             )
-            .MaxBy(item => item.TextAt("lastTimestamp"), StringComparer.Ordinal)
-            .TextAt("message");
+            .OrderByDescending(item => item.TextAt("lastTimestamp"), StringComparer.Ordinal)
+            .Select(item => ObjectMessages.Filter(item.TextAt("message")))
+            .FirstOrDefault();
     }
 
     /// <param name="node">The one that it prefers; null for none.</param>
@@ -107,8 +108,8 @@ internal sealed class HelperPod(ApiClient api, ObjectName name)
     private static string StateOf(JsonObject? pod) =>
         pod is null
             ? "it was deleted"
-            : pod.Condition("PodScheduled").TextAt("message")
+            : ObjectMessages.Filter(pod.Condition("PodScheduled").TextAt("message"))
                 ?? pod.ListAt("status", "containerStatuses").FirstOrDefault().TextAt("state", "waiting", "reason")
-                ?? pod.TextAt("status", "message")
+                ?? ObjectMessages.Filter(pod.TextAt("status", "message"))
                 ?? $"it is {pod.TextAt("status", "phase")}";
 }

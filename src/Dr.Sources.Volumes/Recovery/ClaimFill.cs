@@ -233,11 +233,13 @@ internal sealed class ClaimFill
             new() { [HeldClaims.FilledBy] = $"{_context.Plan.Run}" },
             cancellationToken
         );
+        var redirected = await files.RedirectAsync(node.Host, _context.Plan, cancellationToken);
         var old = await files.PlaceAsync(node.Host, cancellationToken);
         return result with
         {
             OldData = [.. old.Select(path => $"{Fill.Claim}:/{Path.GetFileName(path)}")],
             RefusedAttributes = refused,
+            Notices = redirected,
         };
     }
 

@@ -1,3 +1,5 @@
+using Dr.Findings;
+
 namespace Dr.Sources.Volumes.Recovery;
 
 /// <param name="Volume">The PersistentVolume that has the files.</param>
@@ -17,6 +19,8 @@ internal sealed record FilledVolume(string Claim, string Volume)
 
     /// <summary>The extended attributes that its file system has not accepted.</summary>
     public IReadOnlyList<string> RefusedAttributes { get; init; } = [];
+
+    public IReadOnlyList<Finding> Notices { get; init; } = [];
 }
 
 internal sealed record FilledVolumes(IReadOnlyList<FilledVolume> Volumes);

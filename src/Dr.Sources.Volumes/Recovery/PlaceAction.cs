@@ -32,10 +32,9 @@ internal sealed class PlaceAction(HostSet hosts, TargetCheck check) : IStepActio
                 continue;
             }
 
-            var replaced = await new NodeVolume(plan.Run, target, plan.Inventory.Host(host).Directory).PlaceAsync(
-                hosts[host],
-                cancellationToken
-            );
+            var volume = new NodeVolume(plan.Run, target, plan.Inventory.Host(host).Directory);
+            findings.AddRange(await volume.RedirectAsync(hosts[host], plan, cancellationToken));
+            var replaced = await volume.PlaceAsync(hosts[host], cancellationToken);
             placed.Add(target.Volume);
             old.AddRange(replaced.Select(path => $"{host}:{path}"));
             findings.AddRange(

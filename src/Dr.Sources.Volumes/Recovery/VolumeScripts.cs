@@ -55,6 +55,19 @@ internal static class VolumeScripts
             printf 'staged %s\n' "$lacking"
             """;
 
+    /// <summary>Further parameters: the patterns for grep, and the script for sed. Edits the staged files, and prints their names.</summary>
+    public const string Redirect =
+        Places
+        + """
+
+            [ -d "$new" ] && [ ! -e "$stage/cleared" ] || exit 0
+            set -e; export LC_ALL=C; cd "$new"
+            find . -type f -size -1025k -regextype posix-extended -iregex '.*\.(cfg|cnf|conf|env|ini|json|php|properties|toml|xml|ya?ml)' \
+              -exec sh -c 'grep -lZIiE -e "$0" -- "$@"; [ $? -le 1 ]' "$1" {} + >>"$stage/redirected"
+            xargs -0r sed -Ei -e "$2" -- <"$stage/redirected"
+            sort -zu "$stage/redirected"
+            """;
+
     /// <summary>Prints where the old data is, if there was any.</summary>
     /// <remarks>Inside a volume, that directory is readable, because mariadb-backup fails on one that is not. Its entries keep their modes.</remarks>
     public const string Place =

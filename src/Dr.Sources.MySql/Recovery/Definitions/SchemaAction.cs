@@ -12,7 +12,12 @@ namespace Dr.Sources.MySql.Recovery.Definitions;
 /// Creates and claims each schema, and creates its tables without the indexes and keys that are added after the load. Tables are
 /// created in parallel, because each one waits for the server's disk.
 /// </summary>
-internal sealed class SchemaAction(TargetServer server, PointScripts scripts, TimeProvider clock) : IStepAction
+internal sealed class SchemaAction(
+    TargetServer server,
+    PointScripts scripts,
+    ReplacedSchema replaced,
+    TimeProvider clock
+) : IStepAction
 {
     public string Name => MySqlSteps.Schema;
 
@@ -23,7 +28,7 @@ internal sealed class SchemaAction(TargetServer server, PointScripts scripts, Ti
         await new ScriptValidation(server, scripts).RunAsync(context, cancellationToken);
         await using var session = await server.OpenAsync(cancellationToken);
         var to = session.Flavour;
-        var empty = new EmptySchema(session, context.Plan, new LockWait(context.Report, clock));
+        var empty = new EmptySchema(session, context, new LockWait(context.Report, clock), replaced);
         var findings = new List<Finding>();
         foreach (var schema in plan.Schemas)
         {
@@ -52,7 +57,10 @@ internal sealed class SchemaAction(TargetServer server, PointScripts scripts, Ti
         }
 
         var count = contents.Schemas.Sum(schema => schema.Tables.Count);
-        return StepOutcome.Of($"{count.ToString(CultureInfo.InvariantCulture)} tables, empty", findings);
+        return StepOutcome.Of(
+            $"{count.ToString(CultureInfo.InvariantCulture)} tables, empty",
+            [.. findings, .. replaced.Findings]
+        );
     }
 
     /// <returns>Findings for clauses that the server rejected.</returns>

@@ -1,5 +1,6 @@
 using Dr.Errors;
 using Dr.Recovery;
+using Dr.Recovery.Running;
 using Dr.Sources.MySql.Client;
 using Dr.Sources.MySql.Planning;
 using Dr.Sources.MySql.Schemas;
@@ -7,7 +8,7 @@ using Dr.Sources.MySql.Schemas;
 namespace Dr.Sources.MySql.Recovery.Loading;
 
 /// <summary>Prepares a schema for a restore: it exists, is empty, and is claimed by this run.</summary>
-internal sealed class EmptySchema(MySqlSession session, RestorePlan plan, LockWait locks)
+internal sealed class EmptySchema(MySqlSession session, StepContext context, LockWait locks, ReplacedSchema replaced)
 {
     /// <param name="options">Character set and collation in CREATE DATABASE syntax; empty for the server's defaults.</param>
     /// <exception cref="LeaseHeldException">Another run has it.</exception>
@@ -23,13 +24,20 @@ internal sealed class EmptySchema(MySqlSession session, RestorePlan plan, LockWa
             await session.ExecuteAsync($"ALTER DATABASE {name} {options}", making, cancellationToken);
         }
 
-        await new RestoreJournal(schema, plan.Run).ClaimAsync(session, cancellationToken);
+        await new RestoreJournal(schema, context.Plan.Run).ClaimAsync(session, cancellationToken);
     }
 
     private async Task ClearAsync(SchemaPlan schema, CancellationToken cancellationToken)
     {
         var owner = await JournalTable.OwnerAsync(session, schema.Target, cancellationToken);
-        RestoreJournal.RefuseOther(schema.Target, owner, plan.Run);
+        RestoreJournal.RefuseOther(schema.Target, owner, context.Plan.Run);
+        // A journal without a run ID may be in a schema that is in use. A rehearsal replaces only the data of an earlier one.
+        if (schema.Replaced > 0 && !RunId.TryParse(owner, out _) && !context.Plan.Kind.IsIsolated)
+        {
+            context.Report($"dumping the present tables of {schema.Target}");
+            await replaced.KeepAsync(schema.Target, context.Attempt, cancellationToken);
+        }
+
         if (owner is not null)
         {
             await DropOwnAsync(schema, cancellationToken);

@@ -15,7 +15,8 @@ namespace Dr.Sources.MySql.Recovery.Loading;
 /// Runs a plain dump, statement by statement, on one session. An interrupted load starts again from the first statement. If the run
 /// replaces a schema, the whole dump is first loaded into trial schemas, so that a file which the server rejects destroys nothing.
 /// </summary>
-internal sealed class ReplayAction(TargetServer server, string path, TimeProvider clock) : IStepAction
+internal sealed class ReplayAction(TargetServer server, string path, ReplacedSchema replaced, TimeProvider clock)
+    : IStepAction
 {
     public string Name => MySqlSteps.Replay;
 
@@ -61,7 +62,7 @@ internal sealed class ReplayAction(TargetServer server, string path, TimeProvide
     {
         await using (var control = await server.OpenAsync(cancellationToken))
         {
-            var empty = new EmptySchema(control, context.Plan, new LockWait(context.Report, clock));
+            var empty = new EmptySchema(control, context, new LockWait(context.Report, clock), replaced);
             foreach (var schema in schemas)
             {
                 await empty.MakeAsync(schema, "", cancellationToken);
@@ -84,7 +85,11 @@ internal sealed class ReplayAction(TargetServer server, string path, TimeProvide
         await runner.RunAsync(progress, Path.GetFileName(path), cancellationToken);
         return StepOutcome.Of(
             string.Create(CultureInfo.InvariantCulture, $"{runner.Rows} rows"),
-            [.. translation.Left, .. SqlModes.Findings(runner.UnknownModes, Path.GetFileName(path))]
+            [
+                .. translation.Left,
+                .. replaced.Findings,
+                .. SqlModes.Findings(runner.UnknownModes, Path.GetFileName(path)),
+            ]
         );
     }
 

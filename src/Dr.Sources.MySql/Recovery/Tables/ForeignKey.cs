@@ -15,6 +15,19 @@ internal sealed record ForeignKey(string Schema, string Table, MySqlForeignKeyFa
     public bool RefersTo(string schema, string table) =>
         (Facts.ReferencedSchema, Facts.ReferencedTable) == (schema, table);
 
+    public bool JoinsLike(ForeignKey other) =>
+        Parent() == other.Parent()
+        && Facts.Columns.SequenceEqual(other.Facts.Columns)
+        && Facts.ReferencedColumns.SequenceEqual(other.Facts.ReferencedColumns);
+
+    /// <summary>The actions that change rows, such as <c>DELETE CASCADE</c>. RESTRICT, NO ACTION and none at all mean the same.</summary>
+    public IEnumerable<string> Effects() =>
+        Actions
+            .Split(" ON ", StringSplitOptions.TrimEntries)
+            .Where(action => action.Split(' ') is [_, "CASCADE" or "SET", ..]);
+
+    public string Rules() => string.Join(' ', Effects().Select(action => $"ON {action}").DefaultIfEmpty("RESTRICT"));
+
     public string Parent() => $"{Facts.ReferencedSchema}.{Facts.ReferencedTable}";
 
     public string Clause(string name, string parent) =>

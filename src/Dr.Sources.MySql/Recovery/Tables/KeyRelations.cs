@@ -17,7 +17,10 @@ internal sealed class KeyRelations(IReadOnlyList<TableCopy> copies, LiveSchemas 
         var keys = new List<ForeignKey>();
         foreach (var copy in copies)
         {
-            var own = copy.KeysIn(inventory).Where(key => IsKept(copy, key, others)).ToList();
+            var own = copy.KeysIn(inventory)
+                .Where(key => IsKept(copy, key, others))
+                .Select(key => WithRules(copy, key))
+                .ToList();
             var incoming = others.FindAll(key => key.RefersTo(copy.Plan));
             own.Concat(incoming).ToList().ForEach(key => RefuseMismatch(copy.Plan, key));
             keys.AddRange([.. own, .. incoming]);
@@ -25,6 +28,41 @@ internal sealed class KeyRelations(IReadOnlyList<TableCopy> copies, LiveSchemas 
         }
 
         return keys;
+    }
+
+    // An older rule that deletes or changes rows must not take the place of one that protects them.
+    private ForeignKey WithRules(TableCopy copy, ForeignKey key)
+    {
+        var present = live.Keys.FirstOrDefault(other => other.IsOf(copy.Plan) && other.JoinsLike(key));
+        if (live.Find(copy.Plan) is null || (present?.Effects() ?? []).SequenceEqual(key.Effects()))
+        {
+            return key;
+        }
+
+        if (present is not null && !present.Effects().Except(key.Effects()).Any())
+        {
+            Findings.Add(
+                new(
+                    Severity.Notice,
+                    Codes.Mysql.DefinitionDiffers,
+                    $"{copy.Plan}",
+                    $"{key} keeps its newer, stricter rule {present.Rules()}; the restored state had {key.Rules()}",
+                    "alter the key if you want the older rule"
+                )
+            );
+            return key with { Actions = present.Actions };
+        }
+
+        Findings.Add(
+            new(
+                Severity.Warning,
+                Codes.Mysql.DefinitionDiffers,
+                $"{copy.Plan}",
+                $"{key} has its older rule {key.Rules()} again, in place of {present?.Rules() ?? "no such key"}",
+                "if the application needs the newer rule, apply its migration again"
+            )
+        );
+        return key;
     }
 
     private bool IsKept(TableCopy copy, ForeignKey key, List<ForeignKey> others)

@@ -7,7 +7,12 @@ namespace Dr.Sources.MySql.Recovery.Tables;
 internal static class NewerDefinitions
 {
     /// <param name="isSameServer">If false, only names can be compared.</param>
-    public static IEnumerable<Finding> Of(TableCopy copy, LiveSchemas live, bool isSameServer)
+    public static IEnumerable<Finding> Of(
+        TableCopy copy,
+        LiveSchemas live,
+        IEnumerable<ForeignKey> restored,
+        bool isSameServer
+    )
     {
         if (live.Find(copy.Plan) is not { } table || table.Definition.Digest == copy.Facts.Definition)
         {
@@ -23,9 +28,11 @@ internal static class NewerDefinitions
             .Definition.Items.Where(item => !own.Contains(Comparable(item)))
             .Select(Describe)
             .Concat(
-                table
-                    .ForeignKeys.ExceptBy(copy.Facts.ForeignKeys.Select(key => key.Name), key => key.Name)
-                    .Select(key => $"the foreign key {key.Name}")
+                live.Keys.Where(key =>
+                        key.IsOf(copy.Plan)
+                        && !restored.Any(other => other.Facts.Name == key.Facts.Name && other.JoinsLike(key))
+                    )
+                    .Select(key => $"the foreign key {key.Facts.Name}")
             )
             .ToList();
         return lost.Count == 0

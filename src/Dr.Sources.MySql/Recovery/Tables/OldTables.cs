@@ -2,10 +2,11 @@ using Dr.Findings;
 using Dr.Sources.MySql.Client;
 using Dr.Sources.MySql.Planning;
 using Dr.Sources.MySql.Schemas;
+using MySqlConnector;
 
 namespace Dr.Sources.MySql.Recovery.Tables;
 
-/// <summary>Verifies what surrounds the restored tables, and only then drops the tables that they have replaced.</summary>
+/// <summary>Verifies what surrounds the restored tables, and only then drops the replaced tables whose rows the store has.</summary>
 internal sealed class OldTables(MySqlSession session, TableRelations relations)
 {
     public async Task<List<Finding>> VerifyAsync(CancellationToken cancellationToken)
@@ -59,35 +60,50 @@ internal sealed class OldTables(MySqlSession session, TableRelations relations)
     }
 
     /// <returns>A finding for each that is kept.</returns>
-    public async Task<List<Finding>> DropAsync(bool isVerified, CancellationToken cancellationToken)
+    public async Task<List<Finding>> DropAsync(bool isVerified, StoredTables store, CancellationToken cancellationToken)
     {
-        var findings = new List<Finding>();
-        foreach (var table in relations.Tables)
+        var replaced = await relations
+            .Tables.ToAsyncEnumerable()
+            .Where(async (table, stop) => await TableRestore.ExistsAsync(session, table.Target, table.Old, stop))
+            .ToListAsync(cancellationToken);
+        if (!isVerified)
         {
-            if (
-                await TableRestore.ExistsAsync(session, table.Target, table.Old, cancellationToken)
-                && (
-                    !isVerified ? "the result needs attention"
-                    : relations.Versioned.Contains(table) ? "it has the history of its rows, which no point holds"
-                    : await DropAsync(table, cancellationToken)
-                )
-                    is { } why
-            )
+            return replaced.ConvertAll(table => Kept(Severity.Warning, table, "the result needs attention"));
+        }
+
+        var stored = await store.FindAsync(session, replaced, cancellationToken);
+        var findings = new List<Finding>();
+        foreach (var table in replaced)
+        {
+            if (relations.Versioned.Contains(table))
             {
-                findings.Add(
-                    new(
-                        Severity.Warning,
-                        Codes.Mysql.OldTableKept,
-                        $"{table}",
-                        $"its replaced rows are kept in {table.Target}.{table.Old}, because {why}",
-                        "drop that table when you no longer need it"
-                    )
-                );
+                findings.Add(Kept(Severity.Warning, table, "it has the history of its rows, which no point holds"));
+            }
+            else if (!stored.Contains(table) && await IsReferredToAsync(table, cancellationToken))
+            {
+                findings.Add(Kept(Severity.Warning, table, "a table that this account cannot see still refers to it"));
+            }
+            else if (!stored.Contains(table))
+            {
+                findings.Add(Kept(Severity.Notice, table, "the store may not have its last changes"));
+            }
+            else if (await DropAsync(table, cancellationToken) is { } refusal)
+            {
+                findings.Add(Kept(Severity.Warning, table, refusal));
             }
         }
 
         return findings;
     }
+
+    private static Finding Kept(Severity severity, TablePlan table, string why) =>
+        new(
+            severity,
+            Codes.Mysql.OldTableKept,
+            $"{table}",
+            $"its replaced rows are kept in {table.Target}.{table.Old}, because {why}",
+            "drop that table when you no longer need it"
+        );
 
     // With checks, the server refuses if a table that this account cannot see still refers to it.
     private async Task<string?> DropAsync(TablePlan table, CancellationToken cancellationToken)
@@ -104,6 +120,25 @@ internal sealed class OldTables(MySqlSession session, TableRelations relations)
         catch (DatabaseException exception) when (!exception.IsLost)
         {
             return $"Dr {exception.Message}";
+        }
+    }
+
+    // No server changes an engine in place, so this only fails. It checks the foreign keys first.
+    private async Task<bool> IsReferredToAsync(TablePlan table, CancellationToken cancellationToken)
+    {
+        const int CannotChangeEngine = 3776;
+        try
+        {
+            await session.ExecuteAsync(
+                $"ALTER TABLE {Sql.Name(table.Target, table.Old)} ENGINE = MyISAM, ALGORITHM = INPLACE",
+                "check what refers to it",
+                cancellationToken
+            );
+            return false;
+        }
+        catch (DatabaseException exception) when (!exception.IsLost)
+        {
+            return exception.Number is MySqlErrorCode.RowIsReferenced or (MySqlErrorCode)CannotChangeEngine;
         }
     }
 }

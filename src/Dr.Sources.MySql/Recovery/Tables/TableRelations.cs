@@ -41,7 +41,7 @@ internal sealed record TableRelations(
             ],
             code.FindViews(),
             [
-                .. copies.SelectMany(copy => NewerDefinitions.Of(copy, live, isSameServer)),
+                .. copies.SelectMany(copy => NewerDefinitions.Of(copy, live, copy.KeysIn(inventory), isSameServer)),
                 .. keys.Findings,
                 .. code.Findings,
             ]

@@ -1,4 +1,4 @@
-namespace Dr.Sources.Kubernetes.Leaks;
+namespace Dr.Infrastructure.Redaction;
 
 /// <summary>What a leak looks like.</summary>
 /// <param name="Code">Stable and greppable.</param>

@@ -1,9 +1,9 @@
 using System.Text.RegularExpressions;
 
-namespace Dr.Sources.Kubernetes.Leaks;
+namespace Dr.Infrastructure.Redaction;
 
 /// <summary>Decides whether a value with a sensitive name is an actual secret or only refers to one.</summary>
-internal static partial class LiteralValue
+public static partial class LiteralValue
 {
     public const string Redacted = "REDACTED-BY-DR";
 

@@ -2,10 +2,10 @@ using System.Buffers;
 using System.Text;
 using System.Text.RegularExpressions;
 
-namespace Dr.Sources.Kubernetes.Leaks;
+namespace Dr.Infrastructure.Redaction;
 
 /// <summary>Detects secrets by their format, whatever their name. The group <c>v</c> of each pattern is the secret.</summary>
-internal static partial class ValuePatterns
+public static partial class ValuePatterns
 {
     // Almost no text contains any of these, and checking that in one pass keeps the scan cheap.
     private static readonly SearchValues<string> s_marks = SearchValues.Create(

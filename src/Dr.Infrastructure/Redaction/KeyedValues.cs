@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Dr.Sources.Kubernetes.Leaks;
+namespace Dr.Infrastructure.Redaction;
 
 /// <summary>
 /// Finds values in free text by the names before them: <c>password = x</c>, <c>"apiToken": "x"</c>, <c>--password x</c>,

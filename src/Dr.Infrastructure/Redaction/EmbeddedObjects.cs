@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Dr.Sources.Kubernetes.Leaks;
+namespace Dr.Infrastructure.Redaction;
 
 /// <summary>Finds Secret data and literal environment variables in manifests that are embedded in text.</summary>
 internal static partial class EmbeddedObjects

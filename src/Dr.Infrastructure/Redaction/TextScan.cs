@@ -1,7 +1,7 @@
-namespace Dr.Sources.Kubernetes.Leaks;
+namespace Dr.Infrastructure.Redaction;
 
 /// <summary>Scans and redacts one text.</summary>
-internal static class TextScan
+public static class TextScan
 {
     /// <summary>The suspected secrets in the text, in order and without overlaps.</summary>
     /// <param name="isProse">The text is a description, so only secrets with a recognizable format count.</param>

@@ -1,10 +1,10 @@
 using System.Buffers;
 using System.Text.RegularExpressions;
 
-namespace Dr.Sources.Kubernetes.Leaks;
+namespace Dr.Infrastructure.Redaction;
 
 /// <summary>Classifies a value by the last words of its name.</summary>
-internal static partial class SensitiveKey
+public static partial class SensitiveKey
 {
     /// <summary>Every sensitive name ends in a word that contains one of these. Few other names in a cluster do.</summary>
     public static readonly SearchValues<string> Marks = SearchValues.Create(

@@ -1,0 +1,47 @@
+using Dr.Application.Configuration;
+using Dr.Modules.Sources;
+using Dr.Segments;
+
+namespace Dr.Application.Status;
+
+/// <summary>The newest data of a cluster in one store, to find out whether a copy is ahead of the primary.</summary>
+/// <param name="Times">By source: the end of its changes, or of its captures.</param>
+public sealed record StoreEnd(RecoveryPointId? Point, IReadOnlyDictionary<string, DateTimeOffset> Times)
+{
+    public static async Task<StoreEnd> ReadAsync(
+        ConfiguredPoints points,
+        IReadOnlyList<ISourceModule> modules,
+        CancellationToken cancellationToken
+    )
+    {
+        var recent = await points.Catalog.ReadRecentAsync(DateTimeOffset.MaxValue, cancellationToken);
+        var chains = await points.Segments.OutlineAsync(null, cancellationToken);
+        var times = (await points.Segments.NewestAsync(chains, cancellationToken)).ToDictionary(
+            end => end.Key,
+            end => end.Value.Until
+        );
+        foreach (var module in modules)
+        {
+            if (await module.FindLastCaptureAsync(points.Reader, points.Layout, cancellationToken) is { } captured)
+            {
+                times[module.Name] = captured;
+            }
+        }
+
+        return new(recent is [var newest, ..] ? newest.Id : null, times);
+    }
+
+    /// <summary>What this store has beyond the end of another; null if it has nothing.</summary>
+    /// <param name="primary">Read after this one, because both may grow meanwhile.</param>
+    public string? FindBeyond(StoreEnd primary, IEnumerable<string> sources) =>
+        Point is not null && !(Point <= primary.Point)
+            ? $"the newer point {Point}"
+            : sources
+                .Where(source =>
+                    Times.GetValueOrDefault(source) is var time
+                    && time > primary.Times.GetValueOrDefault(source)
+                    && time > primary.Point?.Time
+                )
+                .Select(source => $"data of {source} up to {RestoreMoment.Text(Times[source])}")
+                .FirstOrDefault();
+}
