@@ -1,10 +1,7 @@
 using System.Formats.Tar;
 using System.Text;
 using Dr.Errors;
-using Dr.Findings;
 using Dr.Infrastructure.Files;
-using Dr.Infrastructure.Wording;
-using Dr.Manifests;
 using Dr.Pipelines.Age;
 using Dr.Signing;
 
@@ -32,6 +29,12 @@ public sealed class RescueKit
     private RescueKit(string file) => File = file;
 
     public string File { get; }
+
+    /// <summary>Its dr.yaml as it was written.</summary>
+    public string ConfigurationText => _entries[ConfigurationFile.Name];
+
+    /// <inheritdoc cref="OriginEntry"/>
+    public string Origin => _entries[OriginEntry].Trim();
 
     /// <exception cref="DrException">It cannot be read, or is not a kit (<see cref="ErrorCode.Usage"/>).</exception>
     public static RescueKit Read(string file)
@@ -74,34 +77,6 @@ public sealed class RescueKit
             : kit;
     }
 
-    /// <returns>Null if the identities open all these points, with their keys.</returns>
-    public static Finding? CheckOpens(
-        string file,
-        IReadOnlyList<Identity> identities,
-        IEnumerable<RecoveryPoint> points
-    )
-    {
-        var held = identities.Select(identity => $"{identity.Recipient}").ToHashSet();
-        return
-            points
-                .Where(point =>
-                    point
-                        .Manifest.Artifacts.Select(artifact => artifact.Recipients)
-                        .Append(point.Manifest.Contents.Recipients)
-                        .Any(recipients => !recipients.Any(recipient => held.Contains($"{recipient}")))
-                )
-                .ToList()
-                is [var newest, ..] closed
-            ? new Finding(
-                Severity.Warning,
-                Codes.Kit.Incomplete,
-                file,
-                $"cannot open {HumanText.Count(closed.Count, "point")} of {newest.Cluster}, the newest of which is {newest.Id}",
-                "find the kit or the identity of that time, and add it with `dr-service kit --from FILE`"
-            )
-            : null;
-    }
-
     public IReadOnlyList<Identity> ReadIdentities() =>
         Identity.ParseFile(_entries[IdentitiesEntry], $"{IdentitiesEntry} in {File}");
 
@@ -116,7 +91,7 @@ public sealed class RescueKit
     public DrConfiguration ToConfiguration(Func<string, string?> variable)
     {
         var (original, state) = (
-            DrConfiguration.Parse(_entries[ConfigurationFile.Name], _entries[OriginEntry].Trim(), variable),
+            DrConfiguration.Parse(ConfigurationText, Origin, variable),
             StateFolder.Default(variable)
         );
         return (

@@ -59,16 +59,22 @@ public static class RescueOptions
             return configuration;
         }
 
-        var (old, choice) = (
-            configuration.Store,
-            StoreChoice.Of(directory is null ? null : invocation.ProgramEnvironment.PathOf(directory), s3, endpoint)
+        return WithMovedStore(
+            configuration,
+            StoreChoice.Of(directory is null ? null : invocation.ProgramEnvironment.PathOf(directory), s3, endpoint),
+            invocation.ProgramEnvironment
         );
+    }
+
+    public static DrConfiguration WithMovedStore(
+        DrConfiguration configuration,
+        StoreChoice choice,
+        ProgramEnvironment environment
+    )
+    {
+        var old = configuration.Store;
         var moved = DrConfiguration
-            .Parse(
-                $"clusters: [{{name: any}}]\nstore:\n{choice.Yaml}",
-                "the command line",
-                invocation.ProgramEnvironment.Variable
-            )
+            .Parse($"clusters: [{{name: any}}]\nstore:\n{choice.Yaml}", "the command line", environment.Variable)
             .Store;
         var (settings, prefix) = moved.Settings.MovedFrom(old.Settings, old.Prefix, moved.Prefix);
         return configuration with { Store = moved with { Settings = settings, Prefix = prefix } };

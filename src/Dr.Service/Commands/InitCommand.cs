@@ -22,7 +22,7 @@ internal sealed class InitCommand : DrCommand
     };
 
     public InitCommand(ProgramEnvironment environment)
-        : base(environment, "init", "Write a dr.yaml from a running cluster or a template. Never overwrites a file.")
+        : base(environment, "init", "Write a dr.yaml from a running cluster, a rescue kit or a template.")
     {
         foreach (var option in _discovery.Options.Prepend(_to))
         {
@@ -39,6 +39,10 @@ internal sealed class InitCommand : DrCommand
             new(
                 "dr-service init --discover --service --kubeconfig admin.conf --store-directory /mnt/recovery-points",
                 "also set up the packaged service"
+            ),
+            new(
+                "dr-service init --kit rescue-kit.tar --service --kubeconfig admin.conf",
+                "protect a rebuilt cluster, and keep its earlier backups"
             ),
             new("dr-service init", "write a template into the current directory"),
             new("dr-service init --to /etc/dr/dr.yaml", "write it to the default location of both programs"),

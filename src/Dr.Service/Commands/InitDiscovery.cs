@@ -2,19 +2,23 @@ using System.CommandLine;
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Wording;
+using Dr.Setup.Continuation;
 using Dr.Setup.Discovery;
-using Spectre.Console;
 
 namespace Dr.Service.Commands;
 
-/// <summary>The options and the output of <c>init --discover</c>.</summary>
+/// <summary>The options of <c>init --discover</c> and <c>init --kit</c>.</summary>
 internal sealed class InitDiscovery
 {
     private readonly Option<bool> _discover = new("--discover")
     {
         Description = "read a running cluster, generate the keys, and write a complete dr.yaml",
     };
+    private readonly Option<string> _kit = Text(
+        "--kit",
+        "FILE",
+        "continue the protection that this rescue kit belongs to, on a new machine or after a rebuild"
+    );
     private readonly Option<string> _kubeconfig = Text(
         "--kubeconfig",
         "FILE",
@@ -41,11 +45,12 @@ internal sealed class InitDiscovery
     private readonly Option<bool> _yes = new("--yes") { Description = "do not ask before the cluster is changed" };
 
     public IReadOnlyList<Option> Options =>
-        [_discover, _service, _kubeconfig, _name, _directory, _s3, _endpoint, .. _ssh.All, _yes];
+        [_discover, _kit, _service, _kubeconfig, _name, _directory, _s3, _endpoint, .. _ssh.All, _yes];
 
     /// <exception cref="DrException">One of the options is given without <c>--discover</c> (<see cref="ErrorCode.Usage"/>).</exception>
     public bool IsWanted(Invocation invocation) =>
         invocation.Value(_discover)
+        || invocation.IsGiven(_kit)
         || (
             Options.FirstOrDefault(invocation.IsGiven) is { } stray
                 ? throw new DrException(
@@ -61,116 +66,93 @@ internal sealed class InitDiscovery
     /// <returns>Null for exit code 0.</returns>
     public async Task<ErrorCode?> RunAsync(Invocation invocation, string file, CancellationToken cancellationToken)
     {
-        var name = ClusterName.Parse(invocation.Value(_name) ?? "production");
-        var store = StoreChoice.Of(invocation.PathOf(_directory), invocation.Value(_s3), invocation.Value(_endpoint));
-        var isConfirmed = invocation.Value(_yes);
-        if (!isConfirmed)
+        if (invocation.PathOf(_kit) is { } kit)
         {
-            invocation.EnsureCanConfirm();
+            return await ContinueAsync(invocation, RescueKit.Read(kit), file, cancellationToken);
         }
+
+        var name = ClusterName.Parse(invocation.Value(_name) ?? "production");
+        var store = ReadStore(invocation);
+        EnsureCanConfirm(invocation);
 
         var setup = new DiscoverySetup(file, name, store, _ssh.Read(invocation), invocation.ProgramEnvironment)
         {
             ForService = IsForService(invocation),
+            IsNamed = invocation.IsGiven(_name),
         };
         var report = await setup.RunAsync(
-            invocation.PathOf(_kubeconfig) ?? DefaultKubeconfig(invocation.ProgramEnvironment),
-            cluster =>
-                isConfirmed
-                    ? Task.CompletedTask
-                    : invocation.ConfirmAsync(
-                        console => Describe(console, cluster, "Will be created in the cluster", setup.Changes),
-                        $"{name}",
-                        cancellationToken
-                    ),
+            ReadKubeconfig(invocation),
+            cluster => ConfirmAsync(invocation, name, cluster, setup.Changes, cancellationToken),
             invocation.LineProgress,
             cancellationToken
         );
-        invocation.Write(report, console => Show(console, report, setup.ForService));
-        return report.Works ? null : ErrorCode.Degraded;
+        invocation.Write(report, console => InitText.Show(console, report, setup.ForService));
+        return report.Works && !report.Trial.HasFailed ? null : ErrorCode.Degraded;
     }
+
+    private async Task<ErrorCode?> ContinueAsync(
+        Invocation invocation,
+        RescueKit kit,
+        string file,
+        CancellationToken cancellationToken
+    )
+    {
+        var discovers = invocation.Value(_discover) || invocation.IsGiven(_kubeconfig) || KitSetup.WasDiscovered(kit);
+        var request = new KitRequest(
+            file,
+            discovers ? ReadKubeconfig(invocation) : null,
+            invocation.Value(_name),
+            new Option[] { _directory, _s3, _endpoint }.Any(invocation.IsGiven) ? ReadStore(invocation) : null,
+            _ssh.All.Any(invocation.IsGiven) ? _ssh.Read(invocation) : null,
+            IsForService(invocation)
+        );
+        if (discovers)
+        {
+            EnsureCanConfirm(invocation);
+        }
+
+        var report = await new KitSetup(kit, request, invocation.ProgramEnvironment, invocation.LineProgress).RunAsync(
+            (name, cluster, changes) => ConfirmAsync(invocation, name, cluster, changes, cancellationToken),
+            cancellationToken
+        );
+        invocation.Write(report, console => InitText.Show(console, report));
+        return report.Problems.Count > 0 || report.Trial.HasFailed ? ErrorCode.Degraded : null;
+    }
+
+    private StoreChoice ReadStore(Invocation invocation) =>
+        StoreChoice.Of(invocation.PathOf(_directory), invocation.Value(_s3), invocation.Value(_endpoint));
+
+    private string ReadKubeconfig(Invocation invocation) =>
+        invocation.PathOf(_kubeconfig) ?? DefaultKubeconfig(invocation.ProgramEnvironment);
+
+    private void EnsureCanConfirm(Invocation invocation)
+    {
+        if (!invocation.Value(_yes))
+        {
+            invocation.EnsureCanConfirm();
+        }
+    }
+
+    private Task ConfirmAsync(
+        Invocation invocation,
+        ClusterName name,
+        DiscoveredCluster cluster,
+        IReadOnlyList<string> changes,
+        CancellationToken cancellationToken
+    ) =>
+        invocation.Value(_yes)
+            ? Task.CompletedTask
+            : invocation.ConfirmAsync(
+                console => InitText.Describe(console, cluster, "Will be created in the cluster", changes),
+                $"{name}",
+                cancellationToken
+            );
 
     private static string DefaultKubeconfig(ProgramEnvironment environment) =>
         environment.PathOf(
             environment.Variable("KUBECONFIG")?.Split(':')[0]
                 ?? Path.Combine(environment.Variable("HOME") ?? "", ".kube/config")
         );
-
-    private static void Show(IAnsiConsole console, SetupReport report, bool isService)
-    {
-        Describe(console, report.Discovered, "Created in the cluster", report.Created);
-        List(console, "Databases on volumes", report.Databases);
-        List(
-            console,
-            "Copied from the cluster, for proofs",
-            [
-                .. report
-                    .Programs.Where(program => program.Origin is not null)
-                    .Select(program => $"{program.Name} {program.Version}, sha256 {program.Sha256}"),
-            ]
-        );
-        List(
-            console,
-            "Put into the safe now",
-            [
-                $"{report.Kit}. {KitCommand.Advice}",
-                .. isService ? [] : new[] { $"Then delete {report.MoveToSafe}, which the kit includes." },
-            ]
-        );
-        List(
-            console,
-            $"Wrote {report.File}. Next",
-            isService
-                ? ["systemctl enable --now dr-service    # takes the first backup, and proves it", "dr-restore status"]
-                :
-                [
-                    .. ((string[])["check", "backup", "prove"]).Select(command =>
-                        $"dr-service {command} --config {report.File}"
-                    ),
-                ]
-        );
-    }
-
-    private static void Describe(
-        IAnsiConsole console,
-        DiscoveredCluster cluster,
-        string heading,
-        IReadOnlyList<string> changes
-    )
-    {
-        console.Facts(
-            (
-                "distribution",
-                $"{cluster.Distribution}, Kubernetes {cluster.KubernetesVersion}{(cluster.IsProvisionedByRancher ? ", provisioned by Rancher" : "")}"
-            ),
-            ("control planes", string.Join(", ", cluster.ControlPlanes.DefaultIfEmpty("none found"))),
-            (
-                "etcd",
-                cluster.Sqlite is { } sqlite ? $"in SQLite: {sqlite.Path} on {sqlite.Server}"
-                : cluster.Etcd is null ? "not found"
-                : $"{cluster.Etcd}: {string.Join(", ", cluster.EtcdEndpoints)}"
-            ),
-            ("key material", HumanText.Count(cluster.KeyMaterial.Count, "file")),
-            (
-                "encryption at rest",
-                cluster.EncryptionConfiguration ?? (cluster.ControlPlanes.Count > 0 ? "off" : "not checked")
-            )
-        );
-        List(console, "Not discovered", cluster.NotDiscovered);
-        List(console, heading, changes);
-    }
-
-    private static void List(IAnsiConsole console, string heading, IReadOnlyList<string> lines)
-    {
-        if (lines.Count > 0)
-        {
-            console.Heading(heading);
-            foreach (var line in lines)
-            {
-                console.WriteLine($"  {TerminalText.Escape(line)}");
-            }
-        }
-    }
 
     private static Option<string> Text(string name, string value, string description) =>
         new(name) { Description = description, HelpName = value };

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Dr.Application.Configuration;
-using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
@@ -13,9 +12,6 @@ namespace Dr.Service.Commands;
 
 internal sealed class KitCommand : DrCommand
 {
-    public const string Advice =
-        "It opens every backup. Move it off this machine, to two safe places away from the site.";
-
     private readonly Option<string> _to = new("--to")
     {
         Description = $"the file to write; default: {RescueKit.Name} beside dr.yaml",
@@ -64,48 +60,34 @@ internal sealed class KitCommand : DrCommand
                 ? new ConfiguredKeys(configuration, environment.Variable).ReadIdentities()
                 : [],
         ];
-        if (new RescueKitWriter(configuration, environment).Write(file, identities) is { } warning)
+
+        // A key that was removed from signing.trusted may have been stolen, so it returns only on request.
+        var trusted = (invocation.Value(_from) ?? [])
+            .Select(environment.PathOf)
+            .Where(IsKit)
+            .SelectMany(kit => RescueKit.Read(kit).ReadTrusted())
+            .ToList();
+        if (new RescueKitWriter(configuration, environment).Write(file, identities, trusted) is { } warning)
         {
             invocation.Warn(warning);
         }
 
-        var findings = new List<Finding>();
-        foreach (var cluster in configuration.Clusters)
-        {
-            var (listing, problem) = await CopyQuery.AskAsync<CatalogListing>(
-                configuration,
-                cluster,
-                environment,
-                async (points, stop) => await points.ListAsync(stop),
-                cancellationToken
-            );
-            if (problem is not null)
-            {
-                invocation.Warn($"cannot check that the kit opens the stored points of {cluster.Name}: {problem}");
-            }
-            else if (RescueKit.CheckOpens(file, identities, listing!.Points.Select(entry => entry.Point)) is { } closed)
-            {
-                findings.Add(closed);
-            }
-        }
-
+        var trial = await KitTrial.RunAsync(RescueKit.Read(file), configuration, environment, cancellationToken);
         invocation.Write(
-            new Written(file, findings),
+            new Written(file, trial.Findings),
             console =>
             {
-                console.WriteLine(
-                    findings.Count == 0
-                        ? $"Wrote {file}. {Advice}"
-                        : $"Wrote {file}, but it does not open every backup."
-                );
-                console.Findings(findings);
+                console.WriteLine($"Wrote {file}. {trial.Describe()}");
+                console.Findings(trial.Findings);
             }
         );
-        return findings.Count == 0 ? null : ErrorCode.Degraded;
+        return trial.HasFailed ? ErrorCode.Degraded : null;
     }
 
+    private static bool IsKit(string file) => file.EndsWith(".tar", StringComparison.OrdinalIgnoreCase);
+
     private static IReadOnlyList<Identity> ReadIdentities(string file) =>
-        file.EndsWith(".tar", StringComparison.OrdinalIgnoreCase)
+        IsKit(file)
             ? RescueKit.Read(file).ReadIdentities()
             : Identity.ParseFile(KeyFile.ReadText("the identity", file, "correct the path"), file);
 

@@ -1,21 +1,16 @@
-using System.Text;
 using Dr.Application.Configuration;
-using Dr.Application.Tools;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Files;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.LiveCluster.Nodes;
 using Dr.Modules.Checks;
-using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Pipelines.Age;
 using Dr.Recovery;
 using Dr.Runs;
 using Dr.Setup.Keys;
-using Dr.Setup.Tools;
 using Dr.Sources.Volumes;
+using Dr.Stores;
 
 namespace Dr.Setup.Discovery;
 
@@ -29,8 +24,6 @@ public sealed class DiscoverySetup(
     ProgramEnvironment environment
 )
 {
-    private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
-
     private static readonly string[] s_files =
     [
         RescueKit.Name,
@@ -44,8 +37,15 @@ public sealed class DiscoverySetup(
         $"keys/{NewKeyFiles.PublicKeyName}",
     ];
 
+    private readonly SetupFolder _folder = new(file, environment.Clock);
+
+    /// <summary>Whether the user has chosen the name. If not, points under any name may be those of this cluster.</summary>
+    public bool IsNamed { get; init; }
+
     /// <summary>Whether the packaged service is set up too. The recovery identity is then only in the rescue kit.</summary>
     public bool ForService { get; init; }
+
+    private string Kit => _folder.PathOf(RescueKit.Name);
 
     /// <summary>What is created in the cluster.</summary>
     public IReadOnlyList<string> Changes =>
@@ -59,9 +59,7 @@ public sealed class DiscoverySetup(
         CancellationToken cancellationToken
     )
     {
-        var service = ForService ? new PackagedService(file, store, ssh, environment) : null;
-        await (service?.CheckAsync(cancellationToken) ?? Task.CompletedTask);
-        RefuseExisting();
+        var service = await CheckAsync(cancellationToken);
         using var api = await ApiClient.ConnectAsync(
             new() { Kubeconfig = kubeconfig },
             environment.Clock,
@@ -72,16 +70,22 @@ public sealed class DiscoverySetup(
         using var prover = Identity.New(environment.Random);
         var text =
             $"{new ConfigurationText(name, cluster, ssh, store, $"{recovery.Recipient}", $"{prover.Recipient}")}";
-        // why now: a wrong store option must be reported before anything is changed
-        DrConfiguration.Parse(text, file, environment.Variable);
+
         await confirm(cluster);
-        OnDisk(MakeFolders);
-        var account = await ExportAccount.CreateAsync(api, PathOf("keys"), cancellationToken);
-        OnDisk(() => WriteKeys(cluster, recovery, prover, account.Kubeconfig));
+        _folder.Create(store.Directory);
+        var account = await ExportAccount.CreateAsync(api, _folder.PathOf("keys"), cancellationToken);
+        WriteKeys(cluster, recovery, prover, account.Kubeconfig);
         NewFile.Write(file, text);
         var configuration = DrConfiguration.Read(file, environment.Variable);
-        var unrecorded = new RescueKitWriter(configuration, environment).Write(PathOf(RescueKit.Name), [recovery]);
-        var (programs, gaps) = await FetchToolsAsync(configuration, cluster, progress, cancellationToken);
+        var unrecorded = new RescueKitWriter(configuration, environment).Write(Kit, [recovery]);
+        var (programs, gaps) = await ProofPrograms.FetchAsync(
+            configuration,
+            configuration.Clusters[0],
+            cluster,
+            environment,
+            progress,
+            cancellationToken
+        );
         var refused = await TryEtcdAsync(configuration, cancellationToken);
         gaps.AddRange(new[] { unrecorded, account.Note, refused }.OfType<string>());
         var databases = await ListDatabasesAsync(configuration, gaps, progress, cancellationToken);
@@ -89,8 +93,7 @@ public sealed class DiscoverySetup(
             service is null
                 ? []
                 : await service.InstallAsync(
-                    name,
-                    await ListMachinesAsync(api, cluster, cancellationToken),
+                    await PackagedService.ListMachinesAsync(api, cluster, cancellationToken),
                     cancellationToken
                 )
         );
@@ -102,15 +105,58 @@ public sealed class DiscoverySetup(
                 NotDiscovered = [.. cluster.NotDiscovered, .. gaps],
             },
             Changes,
-            PathOf(ForService ? RescueKit.Name : ConfigurationText.RecoveryIdentity),
-            ForService ? [] : [file, PathOf($"keys/{NewKeyFiles.PublicKeyName}")]
+            _folder.PathOf(ForService ? RescueKit.Name : ConfigurationText.RecoveryIdentity),
+            ForService ? [] : [file, _folder.PathOf($"keys/{NewKeyFiles.PublicKeyName}")]
         )
         {
-            Kit = PathOf(RescueKit.Name),
+            Kit = Kit,
             Programs = programs,
+            Trial = await KitTrial.RunAsync(RescueKit.Read(Kit), configuration, environment, cancellationToken),
             Databases = databases,
             Works = refused is null,
         };
+    }
+
+    /// <returns>Null unless the service is to be set up.</returns>
+    private async Task<PackagedService?> CheckAsync(CancellationToken cancellationToken)
+    {
+        var configuration = DrConfiguration.Parse(
+            $"clusters: [{{name: {YamlQuoting.Text($"{name}")}}}]\nstore:\n{store.Yaml}",
+            file,
+            environment.Variable
+        );
+        var service = ForService ? new PackagedService(configuration, ssh, environment) : null;
+        await (service?.CheckAsync(cancellationToken) ?? Task.CompletedTask);
+        RefuseExisting();
+        await RefuseUsedAsync(configuration.Store, cancellationToken);
+        return service;
+    }
+
+    private async Task RefuseUsedAsync(StoreOptions options, CancellationToken cancellationToken)
+    {
+        var reader = ConfiguredStore.OpenReader(options.WithoutRetries(), environment);
+        using var connections = reader as IDisposable;
+        try
+        {
+            var prefix = IsNamed
+                ? new StoreLayout(options.Prefix, name).PointsPrefix
+                : $"{options.Prefix}/".TrimStart('/');
+            var owners = reader
+                .ListAsync(prefix, cancellationToken)
+                .Select(entry => StoredClusters.FolderOf(entry.Key));
+            if (await owners.FirstOrDefaultAsync(owner => owner is not null, cancellationToken) is { } owner)
+            {
+                throw new DrException(
+                    ErrorCode.Usage,
+                    $"will not create new keys: {reader.Description} already has points of {Path.GetFileName(owner)}, which they would not open",
+                    "to continue that protection, run `dr-service init --kit FILE` with its rescue kit; for another cluster, or if the kit is lost, choose a new --name"
+                );
+            }
+        }
+        catch (StoreException)
+        {
+            // The directory is new, or only the service gets the bucket's credentials. The trial of the kit says what was not read.
+        }
     }
 
     /// <returns>Why the new login does not work; null if it does.</returns>
@@ -126,56 +172,6 @@ public sealed class DiscoverySetup(
         return list.Report.Items.FirstOrDefault(item => !item.Passed) is { } failed
             ? $"A working login to etcd: {failed.Text}; {failed.Hint}."
             : null;
-    }
-
-    private static async Task<List<IReadOnlyList<string>>> ListMachinesAsync(
-        ApiClient api,
-        DiscoveredCluster cluster,
-        CancellationToken cancellationToken
-    ) =>
-        [
-            .. (await api.ListAsync(ApiTypes.Nodes, ClusterNode.Of, cancellationToken)).Select(node =>
-                new[] { node.Address, node.Name }.OfType<string>().ToList()
-            ),
-            .. cluster.EtcdEndpoints.Where(_ => cluster.HasEtcdLogin).Select(url => new[] { new Uri(url).IdnHost }),
-        ];
-
-    private async Task<(IReadOnlyList<RequiredProgram>, List<string> Gaps)> FetchToolsAsync(
-        DrConfiguration configuration,
-        DiscoveredCluster cluster,
-        IProgress<RunEvent> progress,
-        CancellationToken cancellationToken
-    )
-    {
-        var gaps = new List<string>();
-        try
-        {
-            var findings =
-                cluster.ControlPlanes.Count == 0
-                    ? []
-                    : await new ToolsFetch(configuration, configuration.Clusters[0], environment).RunAsync(
-                        progress,
-                        cancellationToken
-                    );
-            gaps.AddRange(findings.Select(finding => $"{finding.Subject}: {finding.Message}; {finding.Hint}."));
-        }
-        catch (DrException exception) when (exception.Code != ErrorCode.Cancelled)
-        {
-            gaps.Add($"The programs for proofs: {exception.Message}; {exception.Hint}.");
-        }
-
-        var programs = await new RequiredPrograms(configuration, configuration.Clusters[0], environment).FindAsync(
-            cancellationToken
-        );
-        return (
-            programs,
-            [
-                .. gaps,
-                .. programs
-                    .Where(program => program.Path is null)
-                    .Select(program => $"{program.Name} on this machine, for {program.Purpose}: {program.Hint}."),
-            ]
-        );
     }
 
     private async Task<IReadOnlyList<string>> ListDatabasesAsync(
@@ -202,7 +198,7 @@ public sealed class DiscoverySetup(
     private void RefuseExisting()
     {
         var existing = s_files
-            .Select(PathOf)
+            .Select(_folder.PathOf)
             .Prepend(file)
             .Where(path => Path.Exists(path) && !(path == file && NewFile.IsBlank(path)))
             .ToList();
@@ -211,62 +207,20 @@ public sealed class DiscoverySetup(
             throw new DrException(
                 ErrorCode.Usage,
                 $"will not overwrite {string.Join(", ", existing)}",
-                "name a file in another folder with --to; never delete keys that points were made with"
+                "after a rebuild, run `dr-service init --kit FILE`; otherwise name a file in another folder with --to; never delete keys that points were made with"
             );
-        }
-    }
-
-    private void MakeFolders()
-    {
-        Directory.CreateDirectory(Path.GetDirectoryName(file)!);
-        Directory.CreateDirectory(PathOf("keys"), Private);
-        if (store.Directory is { } points)
-        {
-            Directory.CreateDirectory(points);
         }
     }
 
     private void WriteKeys(DiscoveredCluster cluster, Identity recovery, Identity prover, string account)
     {
-        new NewKeyFiles(PathOf("keys"), environment.Clock, environment.Random).Write(KeyKinds.Signing);
+        new NewKeyFiles(_folder.PathOf("keys"), environment.Clock, environment.Random).Write(KeyKinds.Signing);
         if (!ForService)
         {
-            WriteSecret(ConfigurationText.RecoveryIdentity, NewKeyFiles.TextOf(recovery, environment.Clock));
+            _folder.Write(ConfigurationText.RecoveryIdentity, NewKeyFiles.TextOf(recovery, environment.Clock));
         }
 
-        WriteSecret(ConfigurationText.ProverIdentity, NewKeyFiles.TextOf(prover, environment.Clock));
-        WriteSecret(ConfigurationText.Kubeconfig, account);
-        if (cluster.EtcdCredentials is { } etcd)
-        {
-            WriteSecret(ConfigurationText.EtcdAuthority, etcd.Authority);
-            WriteSecret(ConfigurationText.EtcdCertificate, etcd.Certificate);
-            WriteSecret(ConfigurationText.EtcdKey, etcd.Key);
-        }
+        _folder.Write(ConfigurationText.ProverIdentity, NewKeyFiles.TextOf(prover, environment.Clock));
+        _folder.WriteLogins(cluster, account, path => path);
     }
-
-    private void WriteSecret(string path, string text)
-    {
-        using var stream = LocalFiles.Create(PathOf(path));
-        stream.Write(Encoding.UTF8.GetBytes(text));
-        stream.Flush(flushToDisk: true);
-    }
-
-    private static void OnDisk(Action write)
-    {
-        try
-        {
-            write();
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            throw new DrException(
-                ErrorCode.Usage,
-                $"cannot write the keys or create the store: {exception.Message}",
-                "name folders that you may write to, or run this as root",
-                exception
-            );
-        }
-    }
-
-    private string PathOf(string relative) => Path.Combine(Path.GetDirectoryName(file)!, relative);
 }

@@ -1,38 +1,42 @@
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Files;
+using Dr.Infrastructure.FileSystem;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.LiveCluster.Nodes;
 using Dr.Recovery;
 
 namespace Dr.Setup.Discovery;
 
 /// <summary>Gives the systemd unit of the package what a discovered configuration needs: its secrets, its store and a login on the nodes.</summary>
-internal sealed class PackagedService(string file, StoreChoice store, SshAccess ssh, ProgramEnvironment environment)
+internal sealed class PackagedService(DrConfiguration configuration, SshAccess ssh, ProgramEnvironment environment)
 {
     public const string Change = "a new SSH key of the service, in authorized_keys of the login on every node";
 
-    private const string User = "dr";
-    private const string SshFolder = "/var/lib/dr/.ssh";
+    public const string User = "dr";
+
     private const string DropIn = "/etc/systemd/system/dr-service.service.d/discovered.conf";
 
-    // Volumes need a forwarded port. A file without a final newline would join two keys.
-    private const string AuthorizeScript = """
-        umask 077; mkdir -p ~/.ssh
-        grep -qsF -e "$1" ~/.ssh/authorized_keys || printf '\nrestrict,port-forwarding %s\n' "$1" >>~/.ssh/authorized_keys
-        """;
-
     private static readonly string[] s_hidden = ["/home", "/root", "/run/user", "/tmp", "/var/tmp"];
-    private static readonly string[] s_settings = ["hostname", "user", "port", "hostkeyalias", "proxyjump"];
 
     private readonly LocalHost _host = new("this machine", environment.Clock);
+    private readonly string _file = configuration.File;
+    private readonly List<StoreOptions> _stores =
+    [
+        configuration.Store,
+        .. configuration.Copies.Select(copy => copy.Store),
+    ];
+
+    private IEnumerable<string> Directories =>
+        _stores.Select(store => store.Settings).OfType<FileSystemStoreOptions>().Select(store => store.Root);
 
     /// <exception cref="DrException">The service cannot be set up like this (<see cref="ErrorCode.Usage"/>).</exception>
     public async Task CheckAsync(CancellationToken cancellationToken)
     {
         var (why, hint) =
             !Environment.IsPrivilegedProcess ? ("that needs root", "run the command in a root shell (`sudo -i`)")
-            : file != ConfigurationFile.SystemWide ? ($"it reads {ConfigurationFile.SystemWide}", "remove --to")
+            : _file != ConfigurationFile.SystemWide ? ($"it reads {ConfigurationFile.SystemWide}", "remove --to")
             : !(
                 await _host.RunAsync(
                     HostCommand.Shell($"id {User} && systemctl cat dr-service.service"),
@@ -43,11 +47,7 @@ internal sealed class PackagedService(string file, StoreChoice store, SshAccess 
                     $"this machine lacks its unit or the user {User}",
                     "install Dr's package first; see docs/guides/install.md"
                 )
-            : store.Directory is { } points
-            && (
-                points.Any(char.IsWhiteSpace)
-                || s_hidden.Any(folder => $"{points}/".StartsWith($"{folder}/", StringComparison.Ordinal))
-            )
+            : Directories.FirstOrDefault(IsUnusable) is { } points
                 ? (
                     $"it cannot use {points}",
                     "choose a directory without spaces, outside home directories and /tmp, such as /mnt/recovery-points"
@@ -59,10 +59,21 @@ internal sealed class PackagedService(string file, StoreChoice store, SshAccess 
         }
     }
 
+    public static async Task<List<IReadOnlyList<string>>> ListMachinesAsync(
+        ApiClient api,
+        DiscoveredCluster cluster,
+        CancellationToken cancellationToken
+    ) =>
+        [
+            .. (await api.ListAsync(ApiTypes.Nodes, ClusterNode.Of, cancellationToken)).Select(node =>
+                new[] { node.Address, node.Name }.OfType<string>().ToList()
+            ),
+            .. cluster.EtcdEndpoints.Where(_ => cluster.HasEtcdLogin).Select(url => new[] { new Uri(url).IdnHost }),
+        ];
+
     /// <param name="machines">For each machine, the addresses to try.</param>
     /// <returns>What the user still has to do, one sentence each.</returns>
     public async Task<List<string>> InstallAsync(
-        ClusterName cluster,
         IReadOnlyList<IReadOnlyList<string>> machines,
         CancellationToken cancellationToken
     )
@@ -70,26 +81,27 @@ internal sealed class PackagedService(string file, StoreChoice store, SshAccess 
         await RunAsync(
             "create the SSH key of the service",
             """(umask 077; mkdir -p "$1"); [ -f "$1/id_ed25519" ] || ssh-keygen -q -t ed25519 -N '' -C dr-service -f "$1/id_ed25519" """,
-            [SshFolder],
+            [ServiceLogins.Folder],
             cancellationToken
         );
-        var gaps = await SetUpLoginsAsync(machines, cancellationToken);
+        var logins = new ServiceLogins(_host, ssh, environment.Clock);
+        var gaps = await logins.SetUpAsync(machines, cancellationToken);
         Directory.CreateDirectory(Path.GetDirectoryName(DropIn)!);
         await File.WriteAllTextAsync(DropIn, Unit(), cancellationToken);
         await RunAsync(
             "give the service its files",
             $$"""
             chmod 755 "${1%/*}" "${2%/*}" && chmod 644 "$2" && chmod 600 "$3"/config && chown -R {{User}}: "${3%/*}" || exit
-            [ -z "$4" ] || chown {{User}}: "$4" || exit
-            for written in "$4/$5" "$4/~incoming"; do [ -z "$4" ] || [ ! -e "$written" ] || chown -R {{User}}: "$written" || exit; done
             systemctl daemon-reload
             """,
-            [file, DropIn, SshFolder, store.Directory ?? "", $"{cluster}"],
+            [_file, DropIn, ServiceLogins.Folder],
             cancellationToken
         );
-        gaps.AddRange(await TryLoginsAsync(gaps.Count == 0 ? machines : [], cancellationToken));
+        await GiveStoresAsync(cancellationToken);
+        gaps.AddRange(await logins.TryAsync(gaps.Count == 0 ? machines : [], cancellationToken));
         gaps.AddRange(
-            store.Directory is null
+            _stores.Exists(store => store.Settings is not FileSystemStoreOptions)
+            && !File.Exists("/var/lib/dr/.aws/credentials")
                 ?
                 [
                     $"The service's access to the bucket. Write it to /var/lib/dr/.aws/credentials, owned by {User}: deploy/s3/README.md.",
@@ -99,29 +111,40 @@ internal sealed class PackagedService(string file, StoreChoice store, SshAccess 
         return [.. gaps.Distinct()];
     }
 
-    private async Task<List<string>> TryLoginsAsync(
-        IReadOnlyList<IReadOnlyList<string>> machines,
-        CancellationToken cancellationToken
-    )
+    /// <summary>A service that is running gets its new keys only through a restart.</summary>
+    public Task StartAsync(CancellationToken cancellationToken) =>
+        RunAsync(
+            "start dr-service",
+            "systemctl enable dr-service && systemctl restart dr-service",
+            [],
+            cancellationToken
+        );
+
+    private static bool IsUnusable(string directory) =>
+        directory.Any(char.IsWhiteSpace)
+        || s_hidden.Any(folder => $"{directory}/".StartsWith($"{folder}/", StringComparison.Ordinal));
+
+    private async Task GiveStoresAsync(CancellationToken cancellationToken)
     {
-        const string Script = $$"""
-            user=$1; shift
-            for address; do env -i PATH="$PATH" setpriv --reuid {{User}} --regid {{User}} --clear-groups \
-              ssh -n -o BatchMode=yes -o ConnectTimeout=10 ${user:+-l "$user"} -- "$address" true && exit; done
+        const string Script = $"""
+            cd "$1" || exit 0
+            chown {User}: . "./$2" || exit
+            shift 2
+            for written; do [ ! -e "./$written" ] || chown -R {User}: "./$written" || exit; done
             """;
-        var gaps = new List<string>();
-        foreach (var addresses in machines)
+        foreach (var store in _stores)
         {
-            if (
-                await _host.RunAsync(HostCommand.Shell(Script, [ssh.User ?? "", .. addresses]), cancellationToken) is
-                { Succeeded: false } result
-            )
+            if (store.Settings is FileSystemStoreOptions { Root: var root })
             {
-                gaps.Add($"The service's login on {addresses[0]}: its new key does not work: {result.LastLine}.");
+                var prefix = Directory.Exists(Path.Combine(root, store.Prefix)) ? store.Prefix : "";
+                var folders = configuration.Clusters.Select(cluster => Path.Combine(store.Prefix, $"{cluster.Name}"));
+                await _host.RequireAsync(
+                    $"give {root} to the service",
+                    HostCommand.Syncing(Script, [root, prefix, "~incoming", .. folders]),
+                    cancellationToken
+                );
             }
         }
-
-        return gaps;
     }
 
     private string Unit() =>
@@ -132,39 +155,15 @@ internal sealed class PackagedService(string file, StoreChoice store, SshAccess 
                 "[Service]",
                 "LoadCredential=",
                 .. Directory
-                    .GetFiles(Path.Combine(Path.GetDirectoryName(file)!, "keys"))
+                    .GetFiles(Path.Combine(Path.GetDirectoryName(_file)!, "keys"))
                     .Order(StringComparer.Ordinal)
                     .Select(path => $"LoadCredential={Path.GetFileName(path)}:{path}"),
-                store.Directory is { } points
-                    ? $"ReadWritePaths=-{points.Replace("%", "%%", StringComparison.Ordinal)}\n"
-                    : "",
+                .. Directories.Select(points =>
+                    $"ReadWritePaths=-{points.Replace("%", "%%", StringComparison.Ordinal)}"
+                ),
+                "",
             ]
         );
-
-    private async Task<HostException?> AuthorizeAsync(
-        IReadOnlyList<string> addresses,
-        string key,
-        CancellationToken cancellationToken
-    )
-    {
-        HostException? first = null;
-        foreach (var address in addresses)
-        {
-            try
-            {
-                // Without sudo, because the key belongs to the login itself.
-                var host = HostSet.Reach(ssh with { Sudo = false }, environment.Clock, address);
-                await host.RequireAsync("add the key", HostCommand.Shell(AuthorizeScript, key), cancellationToken);
-                return null;
-            }
-            catch (HostException exception)
-            {
-                first ??= exception;
-            }
-        }
-
-        return first;
-    }
 
     private Task<string> RunAsync(
         string attempt,
@@ -172,58 +171,4 @@ internal sealed class PackagedService(string file, StoreChoice store, SshAccess 
         IReadOnlyList<string> parameters,
         CancellationToken cancellationToken
     ) => _host.RequireAsync(attempt, HostCommand.Shell(script, parameters), cancellationToken);
-
-    /// <returns>What is left for the user to do.</returns>
-    private async Task<List<string>> SetUpLoginsAsync(
-        IReadOnlyList<IReadOnlyList<string>> machines,
-        CancellationToken cancellationToken
-    )
-    {
-        var key = (await File.ReadAllTextAsync($"{SshFolder}/id_ed25519.pub", cancellationToken)).Trim();
-        var (gaps, blocks, knownHosts) = (new List<string>(), new List<string>(), new HashSet<string>());
-        foreach (var addresses in machines)
-        {
-            if (await AuthorizeAsync(addresses, key, cancellationToken) is { } failure)
-            {
-                gaps.Add(
-                    $"The service's login on {addresses[0]}: {failure.Message}. Add {SshFolder}/id_ed25519.pub there."
-                );
-            }
-
-            foreach (var address in addresses)
-            {
-                var settings = (
-                    await RunAsync("read the SSH configuration", """ssh -G -- "$1" """, [address], cancellationToken)
-                )
-                    .Split('\n')
-                    .Select(line => line.Split(' ', 2))
-                    .Where(words => words.Length == 2)
-                    .ToLookup(words => words[0], words => words[1]);
-                blocks.Add(
-                    $"Host {address}\n{string.Concat(s_settings.SelectMany(name => settings[name].Select(value => $"  {name} {value}\n")))}"
-                );
-                knownHosts.UnionWith(
-                    settings["userknownhostsfile"]
-                        .SelectMany(files => files.Split(' '))
-                        .Select(path => SecretReference.PathFrom(path, file))
-                        .Where(File.Exists)
-                );
-                gaps.AddRange(
-                    settings["proxyjump"]
-                        .Concat(settings["proxycommand"])
-                        .Select(jump =>
-                            $"The service's login on the jump host {jump}. Add {SshFolder}/id_ed25519.pub there."
-                        )
-                );
-            }
-        }
-
-        await File.AppendAllTextAsync($"{SshFolder}/config", string.Concat(blocks), cancellationToken);
-        await File.AppendAllLinesAsync(
-            $"{SshFolder}/known_hosts",
-            knownHosts.SelectMany(File.ReadAllLines),
-            cancellationToken
-        );
-        return gaps;
-    }
 }

@@ -1,4 +1,5 @@
 using Dr.Modules.Sources;
+using Dr.Setup.Keys;
 
 namespace Dr.Setup.Discovery;
 
@@ -17,6 +18,8 @@ public sealed record SetupReport(
 {
     /// <summary>The rescue kit, which has all of these files.</summary>
     public required string Kit { get; init; }
+
+    public required KitTrial Trial { get; init; }
 
     /// <summary>False if a login that was written does not work, so that a backup would lack its source.</summary>
     public bool Works { get; init; }

@@ -6,6 +6,7 @@ using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
 using Dr.Pipelines.Age;
+using Dr.Signing;
 
 namespace Dr.Setup.Keys;
 
@@ -17,11 +18,15 @@ public sealed class RescueKitWriter(DrConfiguration configuration, ProgramEnviro
     /// <summary>Replaces the file atomically.</summary>
     /// <returns>A warning if the kit was written, but could not be recorded; otherwise null.</returns>
     /// <exception cref="DrException">The identities do not open everything, or the file cannot be written.</exception>
-    public string? Write(string file, IReadOnlyList<Identity> identities)
+    /// <param name="earlier">Public keys that dr.yaml does not have, and that stored points need.</param>
+    public string? Write(string file, IReadOnlyList<Identity> identities, IEnumerable<TrustedKey>? earlier = null)
     {
         List<string> held = [.. identities.Select(identity => $"{identity.Recipient}").Distinct()];
         RefuseIncomplete(held);
-        var trusted = new ConfiguredKeys(configuration, environment.Variable).ReadTrusted();
+        var trusted = new ConfiguredKeys(configuration, environment.Variable)
+            .ReadTrusted()
+            .UnionBy(earlier ?? [], key => key.Id)
+            .ToList();
         try
         {
             var authorities = configuration
@@ -52,6 +57,7 @@ public sealed class RescueKitWriter(DrConfiguration configuration, ProgramEnviro
                 // Last, so that a truncated kit is noticed.
                 (RescueKit.OriginEntry, $"{configuration.File}\n"),
             ];
+            KeepIfUnique(file, trusted);
             WriteTar(file, entries);
             return new WrittenKit(
                 environment.Clock.GetUtcNow(),
@@ -69,6 +75,23 @@ public sealed class RescueKitWriter(DrConfiguration configuration, ProgramEnviro
                 "name a writable place with --to FILE, or run this as root",
                 exception
             );
+        }
+    }
+
+    // The kit that is replaced may have the only copy of a public key that older points need.
+    private static void KeepIfUnique(string file, List<TrustedKey> trusted)
+    {
+        if (
+            File.Exists(file)
+            && RescueKit
+                .Read(file)
+                .ReadTrusted()
+                .ExceptBy(trusted.Select(key => key.Id), key => key.Id)
+                .FirstOrDefault()
+                is { } dropped
+        )
+        {
+            File.Copy(file, Path.ChangeExtension(file, $".{dropped.Id}.tar"), overwrite: true);
         }
     }
 
@@ -93,7 +116,7 @@ public sealed class RescueKitWriter(DrConfiguration configuration, ProgramEnviro
                 configuration.Clusters.Select(cluster => cluster.Name)
             )}, written {HumanText.Time(environment.Clock.GetUtcNow())}
 
-            This file opens every backup, including the cluster's keys. Keep it offline, away from the site.
+            This file opens the backups, including the cluster's keys. Keep it offline, away from the site.
             Write it again with `dr-service kit` after you change dr.yaml or a key.
 
             The backups were in {configuration.Store.Settings.Describe(configuration.Store.Prefix)}.
@@ -109,6 +132,10 @@ public sealed class RescueKitWriter(DrConfiguration configuration, ProgramEnviro
                  dr-restore inventory latest --control-planes A,B,C --workers D,E --to inventory.yaml
             5. Read inventory.yaml, and rebuild with the newest stored state.
                  dr-restore run latest --inventory inventory.yaml --at now
+
+            6. Protect the new cluster, with the old backups.
+
+                 dr-service init --kit /path/to/{RescueKit.Name} --service --kubeconfig admin.conf
 
             For other clusters and smaller losses, read /usr/share/doc/dr/runbooks/README.md.
 

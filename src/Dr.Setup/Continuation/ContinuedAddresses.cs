@@ -1,0 +1,117 @@
+using Dr.Application.Configuration;
+using Dr.Infrastructure.Yaml;
+using Dr.Recovery;
+using Dr.Setup.Discovery;
+using static Dr.Application.Configuration.YamlQuoting;
+
+namespace Dr.Setup.Continuation;
+
+/// <summary>Changes in a dr.yaml where the stores and the cluster are.</summary>
+internal sealed class ContinuedAddresses(YamlEditor yaml, SetupFolder folder)
+{
+    /// <param name="written">What the text means in the folder to which it goes.</param>
+    /// <param name="found">The stores as this machine has reached them.</param>
+    public void SetStores(DrConfiguration written, DrConfiguration found)
+    {
+        SetStore("store", written.Store, found.Store);
+        foreach (var (index, copy) in written.Copies.Index())
+        {
+            SetStore($"copies.{index}", copy.Store, found.Copies[index].Store);
+        }
+    }
+
+    /// <summary>Changes only the sources that the cluster has.</summary>
+    /// <param name="ssh">Null to keep the logins.</param>
+    public void SetCluster(
+        DrConfiguration configuration,
+        ClusterOptions cluster,
+        DiscoveredCluster found,
+        string account,
+        SshAccess? ssh
+    )
+    {
+        var place = $"clusters.{configuration.Clusters.ToList().IndexOf(cluster)}";
+        folder.WriteLogins(found, account, NameOf);
+        if (found.Sqlite is { } sqlite)
+        {
+            Replace("etcd", "sqlite", Text(sqlite.Path));
+            Replace("etcd", "ssh.address", Text(sqlite.Server));
+        }
+        else if (found.EtcdEndpoints.Count > 0)
+        {
+            Replace("etcd", "endpoints", List(found.EtcdEndpoints));
+        }
+
+        if (found.EtcdCredentials is not null)
+        {
+            Replace(
+                "etcd",
+                "tls",
+                $"{{ca: {NameOf(ConfigurationText.EtcdAuthority)}, certificate: {NameOf(ConfigurationText.EtcdCertificate)}, key: {NameOf(ConfigurationText.EtcdKey)}}}"
+            );
+        }
+
+        if (found.ControlPlanes.Count > 0)
+        {
+            Replace("kubeadm", "controlPlanes", List(found.ControlPlanes));
+            Replace("distribution", "servers", List(found.ControlPlanes));
+        }
+
+        Replace("objects", "kubeconfig", NameOf(ConfigurationText.Kubeconfig));
+        Replace("objects", "context", "null");
+        Replace("volumes", "kubeconfig", NameOf(ConfigurationText.Kubeconfig));
+        if (ssh is not null)
+        {
+            foreach (var login in cluster.Sources.Select(source => $"{place}.{source.Name}.ssh").Where(yaml.Has))
+            {
+                SetText($"{login}.user", ssh.User);
+                yaml.Set($"{login}.sudo", ssh.Sudo ? "true" : "false");
+            }
+        }
+
+        // Another cluster may have the usual names.
+        string NameOf(string file) =>
+            configuration.Clusters.Count == 1 ? file : $"keys/{cluster.Name}-{Path.GetFileName(file)}";
+
+        void Replace(string source, string key, string value)
+        {
+            if (yaml.Has($"{place}.{source}.{key}"))
+            {
+                yaml.Set($"{place}.{source}.{key}", value);
+            }
+        }
+    }
+
+    private void SetStore(string place, StoreOptions written, StoreOptions found)
+    {
+        var (section, keys) = found.Settings.ToKeys();
+        if (section != written.Settings.ToKeys().Section)
+        {
+            yaml.Set(place, written.Bandwidth is { } limit ? $"{{bandwidth: {limit}}}" : "{}");
+        }
+
+        if (found.Settings.Locate(found.Prefix) != written.Settings.Locate(written.Prefix))
+        {
+            keys.ToList().ForEach(entry => SetText($"{place}.{section}.{entry.Key}", entry.Value));
+            SetText($"{place}.prefix", found.Prefix.Length == 0 ? null : found.Prefix);
+        }
+
+        if (found.Settings.Ca != written.Settings.Ca)
+        {
+            SetText($"{place}.{section}.ca", found.Settings.Ca is null ? null : RescueKit.AuthorityEntry);
+            if (found.Settings.Ca is { } authority)
+            {
+                folder.Write(RescueKit.AuthorityEntry, File.ReadAllText(authority), isPublic: true);
+            }
+        }
+    }
+
+    /// <param name="value">Null for the default.</param>
+    private void SetText(string path, string? value)
+    {
+        if (value is not null || yaml.Has(path))
+        {
+            yaml.Set(path, value is null ? "null" : Text(value));
+        }
+    }
+}

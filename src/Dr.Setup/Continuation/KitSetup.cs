@@ -1,0 +1,287 @@
+using Dr.Application.Checks;
+using Dr.Application.Configuration;
+using Dr.Errors;
+using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.Files;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.Yaml;
+using Dr.Manifests;
+using Dr.Pipelines.Age;
+using Dr.Recovery;
+using Dr.Runs;
+using Dr.Setup.Discovery;
+using Dr.Setup.Keys;
+using Dr.Sources.Kubernetes.Capture;
+using Dr.Sources.Kubernetes.Model;
+
+namespace Dr.Setup.Continuation;
+
+/// <summary><c>dr-service init --kit</c>: continues a protection on a new machine, or for a rebuilt cluster. It can be repeated.</summary>
+public sealed class KitSetup(
+    RescueKit kit,
+    KitRequest request,
+    ProgramEnvironment environment,
+    IProgress<RunEvent> progress
+)
+{
+    private readonly SetupFolder _folder = new(request.File, environment.Clock);
+    private readonly bool _isHere = File.Exists(request.File) && !NewFile.IsBlank(request.File);
+    private readonly List<string> _problems = [];
+    private readonly List<string> _notes = [];
+
+    private string NewKit => _folder.PathOf(RescueKit.Name);
+
+    /// <summary>Whether discovery has written the logins of that kit's cluster, so that only discovery can replace them.</summary>
+    public static bool WasDiscovered(RescueKit kit) =>
+        kit.ConfigurationText.Contains($"kubeconfig: {ConfigurationText.Kubeconfig}", StringComparison.Ordinal);
+
+    /// <param name="confirm">Called before the cluster is changed, with what is created in it; it throws to stop.</param>
+    public async Task<KitReport> RunAsync(
+        Func<ClusterName, DiscoveredCluster, IReadOnlyList<string>, Task> confirm,
+        CancellationToken cancellationToken
+    )
+    {
+        var yaml = new YamlEditor(
+            _isHere ? await File.ReadAllTextAsync(request.File, cancellationToken) : kit.ConfigurationText
+        );
+        var old = Parse(yaml);
+        var found = WithStores(old);
+        var newest = await ReadNewestAsync(found, cancellationToken);
+        var replaced = File.Exists(NewKit) ? RescueKit.Read(NewKit) : kit;
+
+        var cluster = request.Kubeconfig is null ? old.Clusters[0] : old.Cluster(request.Cluster, "--name NAME");
+        var ssh =
+            request.Ssh
+            ?? cluster.Sources.Select(source => source.NodeLogin).FirstOrDefault(login => login is not null)
+            ?? new("");
+        var service = request.ForService
+            ? new PackagedService(found with { File = request.File }, ssh, environment)
+            : null;
+        await (service?.CheckAsync(cancellationToken) ?? Task.CompletedTask);
+        using var api = request.Kubeconfig is null
+            ? null
+            : await ApiClient.ConnectAsync(
+                new() { Kubeconfig = request.Kubeconfig },
+                environment.Clock,
+                cancellationToken
+            );
+
+        DiscoveredCluster? discovered = null;
+        if (api is not null)
+        {
+            discovered = await DiscoverAsync(api, ssh, newest.GetValueOrDefault(cluster.Name), cancellationToken);
+            await confirm(
+                cluster.Name,
+                discovered,
+                service is null ? ExportAccount.Changes : [.. ExportAccount.Changes, PackagedService.Change]
+            );
+            _folder.Create(null);
+            var account = await ExportAccount.CreateAsync(api, _folder.PathOf("keys"), cancellationToken);
+            _notes.AddRange(account.Note is null ? [] : [account.Note]);
+            new ContinuedAddresses(yaml, _folder).SetCluster(old, cluster, discovered, account.Kubeconfig, request.Ssh);
+        }
+
+        var configuration = Write(yaml, old, found, newest, replaced);
+        if (discovered is not null)
+        {
+            var options = configuration.Cluster($"{cluster.Name}");
+            var (_, gaps) = await ProofPrograms.FetchAsync(
+                configuration,
+                options,
+                discovered,
+                environment,
+                progress,
+                cancellationToken
+            );
+            _notes.AddRange(gaps);
+        }
+
+        var machines = api is null ? [] : await PackagedService.ListMachinesAsync(api, discovered!, cancellationToken);
+        return await FinishAsync(configuration, service, machines, cancellationToken) with { Discovered = discovered };
+    }
+
+    private DrConfiguration Parse(YamlEditor yaml) =>
+        DrConfiguration.Parse(yaml.Text, request.File, environment.Variable, SourceModules.Of(environment));
+
+    /// <summary>With the keys of the kit, and the stores where they are now.</summary>
+    private DrConfiguration WithStores(DrConfiguration old)
+    {
+        var found = _isHere ? old with { Kit = kit } : kit.ToConfiguration(environment.Variable);
+        return request.Store is null ? found : RescueOptions.WithMovedStore(found, request.Store, environment);
+    }
+
+    /// <returns>By cluster: its newest point in the primary store that the kit trusts.</returns>
+    /// <exception cref="DrException">The kit opens no point in any store.</exception>
+    private async Task<Dictionary<ClusterName, RecoveryPoint>> ReadNewestAsync(
+        DrConfiguration found,
+        CancellationToken cancellationToken
+    )
+    {
+        var trial = await KitTrial.RunAsync(kit, found, environment, cancellationToken);
+        if (trial.Points == 0)
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                $"cannot continue with {kit.File}: it {(trial.Findings is [var first, ..] ? first.Message : $"finds no point in {found.Store.Settings.Describe(found.Store.Prefix)}")}",
+                trial.HasFailed
+                    ? "use the kit that belongs to these points"
+                    : "mount the store, or name its new place with --store-directory or --store-s3; a bucket needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
+            );
+        }
+
+        var newest = new Dictionary<ClusterName, RecoveryPoint>();
+        foreach (var cluster in found.Clusters)
+        {
+            var (recent, _) = await CopyQuery.AskAsync<IReadOnlyList<RecoveryPoint>>(
+                found,
+                cluster,
+                environment,
+                async (points, stop) => await points.Catalog.ReadRecentAsync(DateTimeOffset.MaxValue, stop),
+                cancellationToken
+            );
+            if (recent is [var point, ..])
+            {
+                newest[cluster.Name] = point;
+            }
+            else if (found.Copies is [var copy, ..])
+            {
+                _problems.Add(
+                    $"The primary store has no point of {cluster.Name}. Refill it with `dr-service copy {cluster.Name} --from {copy.Name}`, then run this command again."
+                );
+            }
+        }
+
+        return newest;
+    }
+
+    private async Task<DiscoveredCluster> DiscoverAsync(
+        ApiClient api,
+        SshAccess ssh,
+        RecoveryPoint? newest,
+        CancellationToken cancellationToken
+    )
+    {
+        var cluster = await new ClusterDiscovery(api, ssh, environment.Random).RunAsync(cancellationToken);
+        if (
+            newest is null
+            || ObjectsFacts.Of(newest.Manifest)?.ClusterUid is not { } uid
+            || uid == await KubeSystem.ReadUidAsync(api, cancellationToken)
+        )
+        {
+            return cluster;
+        }
+
+        // Its points would take the place of the real cluster's.
+        return request.Cluster is not null
+            ? cluster
+            : throw new DrException(
+                ErrorCode.Usage,
+                $"{ClusterErrorMap.Name(api.Server)} is not the cluster of point {newest.Id}, nor was it rebuilt from its etcd",
+                $"check --kubeconfig; if this cluster has replaced that one, add `--name {newest.Cluster}`"
+            );
+    }
+
+    private DrConfiguration Write(
+        YamlEditor yaml,
+        DrConfiguration old,
+        DrConfiguration found,
+        Dictionary<ClusterName, RecoveryPoint> newest,
+        RescueKit replaced
+    )
+    {
+        _folder.Create(null);
+        new ContinuedAddresses(yaml, _folder).SetStores(old, found);
+        var keys = new ContinuedKeys(_folder, kit, old, _isHere, environment);
+        List<Identity> identities = [.. keys.Identities, .. replaced.ReadIdentities()];
+        keys.WriteSigning(yaml);
+        using var prover = keys.WriteProver(
+            yaml,
+            newest.ToDictionary(pair => pair.Key, pair => pair.Value.Manifest.Contents.Recipients)
+        );
+        if (prover is not null && !request.ForService)
+        {
+            _folder.Write(
+                ConfigurationText.RecoveryIdentity,
+                string.Concat(kit.ReadIdentities().Select(identity => NewKeyFiles.TextOf(identity, environment.Clock)))
+            );
+            _notes.Add(
+                $"When the kit is in the safe, delete {_folder.PathOf(ConfigurationText.RecoveryIdentity)}, which it includes."
+            );
+        }
+
+        var configuration = Parse(yaml);
+        _folder.Write(Path.GetFileName(request.File), yaml.Text, isPublic: true);
+        var unrecorded = new RescueKitWriter(configuration, environment).Write(NewKit, identities);
+        _notes.AddRange(unrecorded is null ? [] : [unrecorded]);
+        _notes.AddRange(_folder.Replaced is null ? [] : [$"The files that were replaced are in {_folder.Replaced}."]);
+        return configuration;
+    }
+
+    private async Task<KitReport> FinishAsync(
+        DrConfiguration configuration,
+        PackagedService? service,
+        List<IReadOnlyList<string>> machines,
+        CancellationToken cancellationToken
+    )
+    {
+        var written = RescueKit.Read(NewKit);
+        await OpenSharedDataAsync(configuration with { Kit = written }, cancellationToken);
+        var check = await new InstallationCheck(configuration, environment, progress).RunAsync(
+            configuration.Clusters,
+            cancellationToken
+        );
+        _problems.AddRange(
+            check
+                .Items.Where(item => !item.Passed)
+                .Select(item => $"{item.Name} {item.Subject}: {item.Text}; {item.Hint}.")
+        );
+        _notes.AddRange(
+            check
+                .Findings.Where(finding => finding.IsDegrading)
+                .Select(finding => $"{finding.Subject}: {finding.Message}; {finding.Hint}.")
+        );
+        var trial = await KitTrial.RunAsync(written, configuration, environment, cancellationToken);
+        try
+        {
+            _problems.AddRange(service is null ? [] : await service.InstallAsync(machines, cancellationToken));
+            await (
+                _problems.Count == 0 && service is not null ? service.StartAsync(cancellationToken) : Task.CompletedTask
+            );
+        }
+        catch (HostException exception)
+        {
+            _problems.Add(
+                $"The service: {exception.Message}; `dr-service check` and `journalctl -u dr-service` show the cause."
+            );
+        }
+
+        return new(request.File, NewKit, trial, _problems, _notes)
+        {
+            IsServiceStarted = service is not null && _problems.Count == 0,
+        };
+    }
+
+    // The service has no identity of the old points, so it could not do this itself.
+    private async Task OpenSharedDataAsync(DrConfiguration configuration, CancellationToken cancellationToken)
+    {
+        var store = ConfiguredStore.Open(configuration.Store, environment);
+        using var connections = store as IDisposable;
+        foreach (var cluster in configuration.Clusters)
+        {
+            var storage = ConfiguredStorage.Of(
+                store,
+                new(configuration.Store.Prefix, cluster.Name),
+                configuration,
+                environment
+            );
+            foreach (var module in SourceModules.Of(environment))
+            {
+                var failures = await module.AdmitSigningKeyAsync(storage, cancellationToken);
+                _problems.AddRange(
+                    failures.Select(failure => $"{module.Name} of {cluster.Name}: {failure.Message}; {failure.Hint}.")
+                );
+            }
+        }
+    }
+}
