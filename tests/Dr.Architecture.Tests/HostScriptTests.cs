@@ -66,7 +66,7 @@ public sealed partial class HostScriptTests
         // only for `tools fetch`, whose error names it
         "gzip in ProgramDownload",
         // only on Dr's own machine, after discovery has logged in with ssh
-        "ssh in PackagedService",
+        "ssh in ServiceLogins",
         "ssh-keygen in PackagedService",
         "nc in LinkProbe",
         "nc in SourceReach",

@@ -15,6 +15,7 @@ using Dr.Restore.Commands;
 using Dr.Restore.Views;
 using Dr.Retention;
 using Dr.Service.Commands;
+using Dr.Setup.Continuation;
 using Dr.Setup.Discovery;
 using Dr.Setup.Keys;
 using Dr.Sources.Kubeadm.Capture;
@@ -42,6 +43,7 @@ internal static class JsonResults
         ("hold", typeof(Hold)),
         ("init", Nested<InitCommand>("Written")),
         ("init --discover", typeof(SetupReport)),
+        ("init --kit", typeof(KitReport)),
         ("inventory", Nested<InventoryCommand>("Written")),
         ("keygen", typeof(NewKeys)),
         ("kit", Nested<KitCommand>("Written")),

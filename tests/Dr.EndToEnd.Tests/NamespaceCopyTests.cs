@@ -81,4 +81,61 @@ public sealed class NamespaceCopyTests : ShopCluster
 
         Assert.Equal("reader", await KubectlAsync("-n copy get deployments -o jsonpath={.items[*].metadata.name}"));
     }
+
+    [Fact, Slow]
+    public async Task A_clone_uses_its_own_services_and_what_could_reach_other_data_stays_stopped()
+    {
+        var addresses = new Dictionary<string, string>
+        {
+            ["own"] = "web.shop.svc,web.shop",
+            ["ip"] = await KubectlAsync("-n shop get service web -o jsonpath={.spec.clusterIP}"),
+            ["encoded"] = Convert.ToBase64String("http://web.shop.svc"u8),
+            ["outside"] = "postgres://app:Xq7vLp2w@db.example.com/app",
+        };
+        foreach (var (name, address) in addresses)
+        {
+            await KubectlAsync($"-n shop create secret generic {name} --from-literal=TARGET={address}");
+            await KubectlAsync($"-n shop create deployment {name} --image=none --replicas=2");
+            await KubectlAsync($"-n shop set env deployment/{name} --from=secret/{name}");
+        }
+
+        const string Pod = "containers: [{name: main, image: none, envFrom: [{secretRef: {name: ip}}]}]";
+        await Server.ApplyAsync(
+            $$"""
+            {apiVersion: v1, kind: List, items: [
+              {apiVersion: v1, kind: Pod, metadata: {name: tool, namespace: shop}, spec: { {{Pod}} } },
+              {apiVersion: batch/v1, kind: Job, metadata: {name: load, namespace: shop}, spec: {template: {spec: {restartPolicy: Never, {{Pod}} } } } },
+              {apiVersion: apps/v1, kind: DaemonSet, metadata: {name: agent, namespace: shop},
+                spec: {selector: {matchLabels: {a: b} }, template: {metadata: {labels: {a: b} }, spec: { {{Pod}} } } } }]}
+            """,
+            Cancellation
+        );
+        await KubectlAsync("-n shop delete ingress web");
+        (await Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
+
+        var report = (await RunAsync("restore namespace/shop --as copy --yes --json")).AssertExitCode(3).Json;
+
+        Assert.Equal(
+            Convert.ToBase64String("web.copy.svc,web.copy"u8),
+            await KubectlAsync("-n copy get secret own -o jsonpath={.data.TARGET}")
+        );
+        Assert.Equal("0 0 0 2,0,dr-restore/stopped,true", await RunningAsync());
+        Assert.Contains("db.example.com", $"{report}", StringComparison.Ordinal);
+        Assert.DoesNotContain("Xq7vLp2w", $"{report}", StringComparison.Ordinal);
+        Assert.DoesNotContain("notRestored", $"{report}", StringComparison.Ordinal);
+
+        var commands = report["findings"]!
+            .AsArray()
+            .Where(finding => $"{finding!["severity"]}" == "warning")
+            .Select(finding => $"{finding!["hint"]}".Split('`')[1]);
+        var script = string.Join(" && ", commands)
+            .Replace("kubectl", $"{StockTools.Kubectl} --kubeconfig {Server.Kubeconfig}", StringComparison.Ordinal);
+        (await StockTools.RunAsync("sh", ["-c", script], cancellationToken: Cancellation)).Succeeded();
+        Assert.Equal("2 2 2 2,1,,", await RunningAsync());
+
+        Task<string> RunningAsync() =>
+            KubectlAsync(
+                "-n copy get deployments,jobs,pods,daemonsets -o jsonpath={..spec.replicas},{..parallelism},{..schedulingGates[0].name},{..nodeSelector.*}"
+            );
+    }
 }

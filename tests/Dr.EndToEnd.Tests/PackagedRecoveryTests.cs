@@ -11,6 +11,8 @@ namespace Dr.EndToEnd.Tests;
 [Collection(KubeadmLane.Name)]
 public sealed class PackagedRecoveryTests : IAsyncDisposable
 {
+    private const int UnchangedSize = 8 << 20;
+
     private readonly KubeadmSite _site = new();
 
     [Fact]
@@ -20,6 +22,7 @@ public sealed class PackagedRecoveryTests : IAsyncDisposable
         using var driver = _site.StartDriver();
         var release = new LabRelease(_site);
         await release.InstallAsync();
+        await _site.LabAsync("ssh", "1", $"head -c {UnchangedSize} /dev/urandom >/srv/data/unchanged");
         var volume = await _site.VolumeAsync(1);
         var machine = new PackagedMachine(_site, 7);
         var readme = await ProtectAsync(machine);
@@ -33,7 +36,8 @@ public sealed class PackagedRecoveryTests : IAsyncDisposable
 
         await _site.KubectlAsync("create", "configmap", "later");
         await machine.Reader.RunAsync("sleep 20; systemctl stop dr-service");
-        var rescue = await RebuildAsync();
+        var second = await RebuildAsync();
+        var rescue = second.Reader;
 
         Assert.Equal(volume, await _site.VolumeAsync(2));
         await _site.AssertWorkloadAnswersAsync();
@@ -46,6 +50,8 @@ public sealed class PackagedRecoveryTests : IAsyncDisposable
             "scp 10.78.0.12:/etc/kubernetes/admin.conf .; dr-restore restore secrets -n default --from latest --kubeconfig admin.conf --yes"
         );
         Assert.NotEmpty(await _site.KubectlAsync("get", "secrets", "-o", "name"));
+
+        await ProtectAgainAsync(second);
     }
 
     [Fact]
@@ -126,7 +132,7 @@ public sealed class PackagedRecoveryTests : IAsyncDisposable
             );
 
     /// <summary>Only the kit and the store are left, on a medium that keeps no modes.</summary>
-    private async Task<GuideReader> RebuildAsync()
+    private async Task<PackagedMachine> RebuildAsync()
     {
         var safe = _site.File("safe.tar");
         await _site.LabAsync(
@@ -147,7 +153,53 @@ public sealed class PackagedRecoveryTests : IAsyncDisposable
         var readme = reader.Open("README").SkipUntil("dr-restore inventory");
         await readme.RunNextAsync();
         await reader.RunAsync(@"sed -i 's/refill: \[\]/refill: [replicated]/' inventory.yaml");
-        await readme.RunRestAsync();
-        return reader;
+        await readme.RunUntilAsync("init --kit");
+        return machine;
+    }
+
+    private async Task ProtectAgainAsync(PackagedMachine machine)
+    {
+        const string Points = "/mnt/recovery-points/production/points";
+        var reader = machine.Reader;
+        var before = await reader.RunAsync($"ls {Points} | tail -n 1");
+        await reader.RunAsync(await machine.OfferPostgresAsync());
+        reader.Examples["10.0.1.11"] = "10.78.0.12";
+
+        await reader.Open("README").SkipUntil("init --kit").RunRestAsync();
+
+        await _site.EventuallyAsync(
+            "ssh",
+            "8",
+            $"dr-restore status --json >status.json; code=$?; cat status.json; [ $code = 0 ] && ! grep -q 'newestProven.*{before}' status.json"
+        );
+        var old = await SnapshotsAsync(before);
+        var now = await SnapshotsAsync(await reader.RunAsync($"ls {Points} | tail -n 1"));
+        Assert.Equal(old.Keys.Order(), now.Keys.Order());
+        Assert.All(
+            now,
+            snapshot => Assert.NotEqual($"{old[snapshot.Key]["snapshot"]}", $"{snapshot.Value["snapshot"]}")
+        );
+        Assert.InRange(
+            (long)now.Values.Single(snapshot => $"{snapshot["path"]}" == "/srv/data")["addedBytes"]!,
+            0,
+            UnchangedSize / 10
+        );
+        Assert.Equal(
+            "/etc/dr/keys/prover.age /etc/dr/rescue-kit.tar",
+            await reader.RunAsync("grep -rl AGE-SECRET-KEY /etc/dr /var/lib/dr | sort | xargs")
+        );
+
+        await reader.RunAsync("systemctl stop dr-service; mv /etc/dr/rescue-kit.tar .; rm -r /etc/dr /var/lib/dr");
+        await _site.KubectlAsync("delete", "secret", "--all");
+        await reader.RunAsync($"dr-restore restore secrets -n default --from {before} --kubeconfig admin.conf --yes");
+        Assert.NotEmpty(await _site.KubectlAsync("get", "secrets", "-o", "name"));
+        await reader.RunAsync($"dr-restore verify {before} --depth opened && dr-restore verify latest --depth opened");
+
+        async Task<Dictionary<string, JsonNode>> SnapshotsAsync(string point) =>
+            JsonNode.Parse(await reader.RunAsync($"cat {Points}/{point}/manifest.json"))!["sources"]!["volumes"]![
+                "snapshots"
+            ]!
+                .AsArray()
+                .ToDictionary(snapshot => $"{snapshot!["name"]}", snapshot => snapshot!);
     }
 }

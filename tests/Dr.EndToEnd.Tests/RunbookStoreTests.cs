@@ -50,6 +50,10 @@ public sealed class RunbookStoreTests(SharedSource source, SharedPoint point)
     public async Task The_post_restore_checklist_creates_a_point_that_can_be_opened()
     {
         await using var stage = await source.StageAsync();
+        (await stage.BackUpAsync(Cancellation)).AssertExitCode(0);
+        (await stage.Service("kit").RunAsync(Cancellation)).AssertExitCode(0);
+        Directory.Delete(stage.File("keys"), recursive: true);
+        File.Delete(stage.File("dr.yaml"));
         await PageRun.FollowAsync("after-the-restore", new Workstation(stage), Cancellation);
     }
 

@@ -32,11 +32,13 @@ public abstract class ShopCluster : IAsyncLifetime
 
     private protected static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
+    private protected virtual ApiServerOptions Options => new();
+
     private protected Stage Stage => Objects.Stage;
 
     public async ValueTask InitializeAsync()
     {
-        Server = await ApiServer.StartAsync(cancellationToken: Cancellation);
+        Server = await ApiServer.StartAsync(Options, Cancellation);
         Objects = ObjectStage.Create(Server, withEtcd: true);
         Stage.CanProve(kubernetes: Path.GetDirectoryName(KubernetesVersion.V134.Binary("kube-apiserver")));
         Stage.Environment["KUBECONFIG"] = Server.Kubeconfig;

@@ -101,11 +101,17 @@ internal sealed class TableFixture(SqlServer server, string schema) : IDisposabl
 
     public Task<string?> AskAsync(string sql) => server.ScalarAsync(sql, schema, Cancellation);
 
-    /// <summary>All definitions of the schema, without the counters.</summary>
+    /// <summary>All definitions of the schema, without the counters and the replaced tables.</summary>
     public async Task<string> DefinitionsAsync()
     {
         var rows = new List<IReadOnlyList<string?>>();
-        foreach (var table in await server.RowsAsync("SHOW TABLES", schema, Cancellation))
+        foreach (
+            var table in await server.RowsAsync(
+                $"SHOW TABLES WHERE Tables_in_{schema} NOT LIKE 'dr_replaced%'",
+                schema,
+                Cancellation
+            )
+        )
         {
             rows.AddRange(await server.RowsAsync($"SHOW CREATE TABLE `{table[0]}`", schema, Cancellation));
         }

@@ -96,4 +96,30 @@ public sealed class TableMomentTests
             Assert.Equal("2", await database.ScalarAsync("SELECT COUNT(*) FROM host"));
         }
     }
+
+    [Fact, Slow]
+    public async Task A_replaced_table_is_dropped_only_while_its_changes_are_stored()
+    {
+        await using var database = await FollowedDatabase.StartAsync(FollowedDatabase.MariaDb);
+        await database.Follower.CaughtUpAsync();
+        Assert.Null(await ReplaceAsync());
+
+        await database.Follower.StopAsync();
+        Assert.Equal("2", await database.ScalarAsync($"SELECT COUNT(*) FROM {await ReplaceAsync()}"));
+
+        async Task<string?> ReplaceAsync()
+        {
+            await database.ExecuteAsync("INSERT INTO host VALUES (2)");
+            await database.Follower.RestoreAsync(
+                0,
+                "restore",
+                "mysql:cattle.host",
+                "--from",
+                "latest",
+                "--overwrite",
+                "--yes"
+            );
+            return await database.ScalarAsync("SHOW TABLES LIKE 'dr_replaced%'");
+        }
+    }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Dr.Findings;
 using Dr.Manifests;
 using Dr.Pipelines.Age;
 using Dr.Service.Tests.Pages;
@@ -115,6 +116,42 @@ public sealed class StatusTests : IAsyncLifetime
         );
         Assert.Null(cluster["sources"]![0]!["moment"]);
         Assert.NotNull(cluster["copies"]![0]!["sources"]![0]!["moment"]);
+    }
+
+    [Fact]
+    public async Task A_failed_check_that_is_recorded_only_in_a_copy_needs_attention()
+    {
+        var point = await ProvenAsync();
+        Directory.CreateDirectory(Programs.PathOf("far"));
+        Programs.Reconfigure("signing:", "copies: [{name: far, prefix: dr, file: {directory: far}}]\nsigning:");
+        await RunAsync(0, "copy");
+        Assert.Equal("protected", await VerdictAsync());
+
+        Programs.Points.Clock.Advance(TimeSpan.FromMinutes(1));
+        await Programs.Points.ProveAsync(
+            point,
+            new Finding(Severity.Critical, "point.damaged", "etcd", "differs") { IsDamage = true }
+        );
+        Programs.Reconfigure("directory: far", "directory: ./store");
+        Programs.Reconfigure("directory: store", "directory: far");
+
+        Assert.Equal("attention copy.failed", await VerdictAsync());
+    }
+
+    [Fact]
+    public async Task A_point_of_an_untrusted_key_is_critical_only_until_there_is_a_newer_one()
+    {
+        using var earlier = new PointFixture(Programs.Points.Store) { Others = [Programs.Points.Identity.Recipient] };
+        await earlier.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", new byte[10])));
+        Assert.StartsWith("unprotected", await VerdictAsync(), StringComparison.Ordinal);
+
+        Programs.Points.Clock.Advance(TimeSpan.FromHours(1));
+        await ProvenAsync();
+
+        Assert.Equal("attention point.unreadable", await VerdictAsync());
+        Assert.DoesNotContain("opens every", (await RunAsync(3, "kit")).Out, StringComparison.Ordinal);
+        Programs.Reconfigure("directory: store", "directory: unmounted");
+        Assert.Contains("was not tried", (await RunAsync(0, "kit")).Out, StringComparison.Ordinal);
     }
 
     private async Task<RecoveryPoint> ProvenAsync(string source = "etcd")

@@ -79,6 +79,35 @@ public sealed class CapturedClaimTests(SharedApiServer servers)
         }
     }
 
+    [Fact, Slow]
+    public async Task The_configuration_files_of_a_clone_lead_to_the_clone_and_its_other_files_are_as_stored()
+    {
+        using var fixture = await StartWithObjectsAsync();
+        var space = fixture.Space;
+        await fixture.ShellAsync(
+            $"printf '\\nobjects: {{kubeconfig: {(await servers.GetAsync()).Kubeconfig}, volumes: keep, namespaceMapping: {{{space}: {space}-2}}}}' >>inventory.yaml"
+        );
+        await fixture.AddAsync("data");
+        await fixture.KubectlAsync($"-n {space} create service clusterip db --tcp=5432");
+        await fixture.ShellAsync(
+            $"echo 'db.{space}.svc db.{space},db.{space} /db.{space}' | tee data/app.ini >data/app.log; chown 7 data/*"
+        );
+        await fixture.BackUpAsync();
+        var original = await fixture.DigestAsync("data");
+
+        var run = await fixture.RunAsync(
+            0,
+            $"dr-restore run latest --inventory inventory.yaml --only objects,volumes --select PersistentVolumeClaim/{space}/data --yes --json"
+        );
+
+        Assert.Equal(
+            $"db.{space}-2.svc db.{space}-2,db.{space}-2 /db.{space}\n7",
+            await fixture.ShellAsync($"cd data-{space}-2; cmp app.log ../data/app.log; cat app.ini; stat -c %u app.ini")
+        );
+        Assert.Contains("1 file: /app.ini", run.Out, StringComparison.Ordinal);
+        Assert.Equal(original, await fixture.DigestAsync("data"));
+    }
+
     private async Task<VolumeFixture> StartWithObjectsAsync()
     {
         var fixture = await VolumeFixture.StartAsync(servers);

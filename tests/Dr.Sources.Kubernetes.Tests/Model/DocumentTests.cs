@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
+using Dr.Infrastructure.Redaction;
 using Dr.Sources.Kubernetes.Comparison;
-using Dr.Sources.Kubernetes.Leaks;
 using Dr.Sources.Kubernetes.Selection;
 
 namespace Dr.Sources.Kubernetes.Tests.Model;

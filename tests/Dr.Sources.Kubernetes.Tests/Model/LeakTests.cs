@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using System.Text;
 using System.Text.Json.Nodes;
+using Dr.Infrastructure.Redaction;
 using Dr.Sources.Kubernetes.Leaks;
 using Dr.Testing;
 

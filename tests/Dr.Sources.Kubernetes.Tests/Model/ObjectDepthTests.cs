@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.KubernetesApi.Yaml;
+using Dr.Infrastructure.Redaction;
 using Dr.Json;
 using Dr.Sources.Kubernetes.Archive;
 using Dr.Sources.Kubernetes.Comparison;
