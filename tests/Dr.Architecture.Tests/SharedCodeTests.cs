@@ -13,7 +13,7 @@ public sealed partial class SharedCodeTests
         ("Dr.Infrastructure/Hosts/Host", "the one script that probes a host also finds old etcd data"),
         ("Dr.Infrastructure/KeyMaterial/KeyFacts.cs", "several sources record and read these facts"),
         ("Dr.Infrastructure/KubernetesApi/Api", "an API server has an etcd of its own, whose health the client checks"),
-        ("Dr.Infrastructure/Redaction/ValuePatterns.cs", "it knows the programs that take a password as an argument"),
+        ("Dr.Infrastructure/Redaction/", "it recognizes the passwords and addresses of common programs in any text"),
         ("Dr.Modules/Measurements/", "the hardware requirements are those of etcd, and their JSON names say so"),
         ("Dr.Modules/Restores/IHostMeasurer.cs", "new hosts are compared with the captured etcd members"),
         ("Dr.Modules/Restores/RestoreSource.cs", "a plain file holds one part, and its format decides which"),

@@ -31,6 +31,11 @@ public sealed class UndoSafetyTests : ShopCluster
         await Stage.BackUpAsync(Cancellation);
         await KubectlAsync("-n shop delete pvc data --wait=false");
 
+        (await RunAsync("restore pod/db -n shop --from latest --overwrite --yes")).AssertError(
+            1,
+            "add pvc/shop/data",
+            "kubectl patch pv disk"
+        );
         (await RunAsync("restore pvc/data -n shop --from latest --yes")).AssertExitCode(0);
 
         var uid = await KubectlAsync("-n shop get pvc data -o jsonpath={.metadata.uid}");

@@ -98,28 +98,23 @@ public sealed class TableMomentTests
     }
 
     [Fact, Slow]
-    public async Task A_replaced_table_is_dropped_only_while_its_changes_are_stored()
+    public async Task A_replaced_table_is_kept_although_changes_are_stored_because_the_log_may_lack_rows()
     {
         await using var database = await FollowedDatabase.StartAsync(FollowedDatabase.MariaDb);
         await database.Follower.CaughtUpAsync();
-        Assert.Null(await ReplaceAsync());
+        await database.ExecuteAsync("SET sql_log_bin = 0; INSERT INTO host VALUES (2); SET sql_log_bin = 1");
 
-        await database.Follower.StopAsync();
-        Assert.Equal("2", await database.ScalarAsync($"SELECT COUNT(*) FROM {await ReplaceAsync()}"));
+        await database.Follower.RestoreAsync(
+            0,
+            "restore",
+            "mysql:cattle.host",
+            "--from",
+            "latest",
+            "--overwrite",
+            "--yes"
+        );
 
-        async Task<string?> ReplaceAsync()
-        {
-            await database.ExecuteAsync("INSERT INTO host VALUES (2)");
-            await database.Follower.RestoreAsync(
-                0,
-                "restore",
-                "mysql:cattle.host",
-                "--from",
-                "latest",
-                "--overwrite",
-                "--yes"
-            );
-            return await database.ScalarAsync("SHOW TABLES LIKE 'dr_replaced%'");
-        }
+        var old = await database.ScalarAsync("SHOW TABLES LIKE 'dr_replaced%'");
+        Assert.Equal("2", await database.ScalarAsync($"SELECT COUNT(*) FROM {old}"));
     }
 }

@@ -33,6 +33,11 @@ public abstract partial class TableRestoreTests
             GRANT ALL ON {_tables.Schema}.* TO {other}
             """
         );
+
+        // MySQL accepts a login without TLS only after a first one.
+        (
+            await _tables.Server.ClientAsync($"-u{other} -p{SqlServer.RootPassword} -e 'DO 1'", Cancellation)
+        ).Succeeded();
         var arguments = _tables.Arguments("overwrite: replace", "audit");
         _tables.Programs.Write(
             "hosts.yaml",
@@ -47,6 +52,9 @@ public abstract partial class TableRestoreTests
     [Fact]
     public async Task A_replaced_schema_leaves_an_encrypted_dump_that_the_stock_client_loads()
     {
+        // MySQL keeps the semicolon after these, so they would differ from the restored ones.
+        await _tables.ExecuteAsync("DROP TRIGGER another; DROP TRIGGER mark_name");
+        await _tables.BackUpAsync();
         await _tables.ExecuteAsync("UPDATE host SET name = 'unstored'");
 
         var run = await _tables.ReplaceAsync(0);
@@ -113,7 +121,11 @@ public abstract partial class TableRestoreTests
         var behind = await _tables.ReplaceAsync(3, "host");
         var status = await _tables.RunAsync(3, "status", "--json");
         await _tables.RunAsync(0, [.. _tables.Arguments("overwrite: replace", "host"), "--store", "far"]);
-        Directory.Delete(programs.PathOf("far"), recursive: true);
+        File.Delete(
+            Directory.GetFiles(programs.PathOf("far"), "manifest.json.sig", SearchOption.AllDirectories).Max()!
+        );
+        await _tables.ReplaceAsync(3, "host");
+        Directory.Delete(programs.PathOf("far/dr"), recursive: true);
         var unread = await _tables.ReplaceAsync(0, "host");
 
         Assert.Equal("older", $"{behind.Json["rows"]![0]!["state"]}");

@@ -80,7 +80,7 @@ public sealed class CapturedClaimTests(SharedApiServer servers)
     }
 
     [Fact, Slow]
-    public async Task The_configuration_files_of_a_clone_lead_to_the_clone_and_its_other_files_are_as_stored()
+    public async Task The_configuration_files_of_a_clone_lead_to_the_clone_and_other_addresses_in_files_stop_its_pods()
     {
         using var fixture = await StartWithObjectsAsync();
         var space = fixture.Space;
@@ -92,12 +92,17 @@ public sealed class CapturedClaimTests(SharedApiServer servers)
         await fixture.ShellAsync(
             $"echo 'db.{space}.svc db.{space},db.{space} /db.{space}' | tee data/app.ini >data/app.log; chown 7 data/*"
         );
+        var address = await fixture.KubectlAsync($"-n {space} get service db -o jsonpath={{.spec.clusterIP}}");
+        await fixture.ShellAsync(
+            $"cd data; cp app.log main.py; echo {address} >ip.ini; echo DB_HOST=db.example.com >.env; echo DB_HOST=db >own.env"
+        );
+        await fixture.UseAsync("data");
         await fixture.BackUpAsync();
         var original = await fixture.DigestAsync("data");
 
         var run = await fixture.RunAsync(
-            0,
-            $"dr-restore run latest --inventory inventory.yaml --only objects,volumes --select PersistentVolumeClaim/{space}/data --yes --json"
+            3,
+            $"dr-restore run latest --inventory inventory.yaml --only objects,volumes --select namespace/{space} --yes --json"
         );
 
         Assert.Equal(
@@ -105,6 +110,8 @@ public sealed class CapturedClaimTests(SharedApiServer servers)
             await fixture.ShellAsync($"cd data-{space}-2; cmp app.log ../data/app.log; cat app.ini; stat -c %u app.ini")
         );
         Assert.Contains("1 file: /app.ini", run.Out, StringComparison.Ordinal);
+        Assert.Contains("3 files: /.env (db.example.com), /ip.ini, /main.py", run.Out, StringComparison.Ordinal);
+        Assert.NotEmpty(await fixture.KubectlAsync($"-n {space}-2 get pod user -o jsonpath={{.spec.schedulingGates}}"));
         Assert.Equal(original, await fixture.DigestAsync("data"));
     }
 

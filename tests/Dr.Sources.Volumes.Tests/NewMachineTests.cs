@@ -19,6 +19,11 @@ public sealed class NewMachineTests(SharedApiServer servers)
 
         var refused = await fixture.RunAsync(2, "dr-service init --discover --store-directory moved --yes");
         Assert.Contains("init --kit", refused.Error, StringComparison.Ordinal);
+        refused = await fixture.RunAsync(
+            2,
+            "dr-service init --discover --store-directory moved --name production --yes"
+        );
+        Assert.Contains("init --kit", refused.Error, StringComparison.Ordinal);
         await fixture.RunAsync(2, "dr-service init --kit safe.tar");
         Assert.False(Directory.Exists(fixture.PathOf("keys")));
 

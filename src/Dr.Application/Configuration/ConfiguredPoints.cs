@@ -56,6 +56,16 @@ public sealed class ConfiguredPoints : IDisposable
 
     public Task<CatalogListing> ListAsync(CancellationToken cancellationToken) => Catalog.ListAsync(cancellationToken);
 
+    /// <summary>Of all points that have a manifest, without reading any.</summary>
+    public async Task<IReadOnlyList<RecoveryPointId>> ListIdsAsync(CancellationToken cancellationToken) =>
+        await Reader
+            .ListAsync(Layout.PointsPrefix, cancellationToken)
+            .Where(entry => Path.GetFileName($"{entry.Key}") == StoreLayout.ManifestName)
+            .Select(entry => StoreLayout.PointOf(Layout.PointsPrefix, entry.Key))
+            .Where(id => id is not null)
+            .Select(id => id!.Value)
+            .ToListAsync(cancellationToken);
+
     /// <summary>The point with its state and proofs.</summary>
     public async Task<CatalogEntry> SelectAsync(string text, CancellationToken cancellationToken) =>
         PointSelector.Select(text, await Catalog.ListAsync(cancellationToken));
@@ -107,22 +117,16 @@ public sealed class ConfiguredPoints : IDisposable
         }
         catch (DrException missing) when (missing.Code == ErrorCode.NoSuchPoint)
         {
-            var names = new PointNames(await ListIdsAsync(cancellationToken));
+            var names = new PointNames(await TryListIdsAsync(cancellationToken));
             throw missing.WithHint(names.Suggest($"{id}"));
         }
     }
 
-    private async Task<IReadOnlyList<RecoveryPointId>> ListIdsAsync(CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<RecoveryPointId>> TryListIdsAsync(CancellationToken cancellationToken)
     {
         try
         {
-            return await Reader
-                .ListAsync(Layout.PointsPrefix, cancellationToken)
-                .Where(entry => Path.GetFileName($"{entry.Key}") == StoreLayout.ManifestName)
-                .Select(entry => StoreLayout.PointOf(Layout.PointsPrefix, entry.Key))
-                .Where(id => id is not null)
-                .Select(id => id!.Value)
-                .ToListAsync(cancellationToken);
+            return await ListIdsAsync(cancellationToken);
         }
         catch (StoreException)
         {

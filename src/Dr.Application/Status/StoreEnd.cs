@@ -14,7 +14,8 @@ public sealed record StoreEnd(RecoveryPointId? Point, IReadOnlyDictionary<string
         CancellationToken cancellationToken
     )
     {
-        var recent = await points.Catalog.ReadRecentAsync(DateTimeOffset.MaxValue, cancellationToken);
+        // A point that is damaged still shows that there was newer data.
+        var ids = await points.ListIdsAsync(cancellationToken);
         var chains = await points.Segments.OutlineAsync(null, cancellationToken);
         var times = (await points.Segments.NewestAsync(chains, cancellationToken)).ToDictionary(
             end => end.Key,
@@ -28,7 +29,7 @@ public sealed record StoreEnd(RecoveryPointId? Point, IReadOnlyDictionary<string
             }
         }
 
-        return new(recent is [var newest, ..] ? newest.Id : null, times);
+        return new(ids.Count == 0 ? null : ids.Max(), times);
     }
 
     /// <summary>What this store has beyond the end of another; null if it has nothing.</summary>

@@ -13,14 +13,14 @@ public static partial class ServerText
     /// <param name="values">What the server may quote in any form, such as the values of the request.</param>
     public static string Filter(string text, IEnumerable<string>? values = null)
     {
-        text = WithoutStructures(Diff().Replace(text, ""));
-        text = RejectedValue().Replace(text, Omitted);
+        // First, because a value may itself have a brace or a quote.
         foreach (var value in (values ?? []).Distinct().OrderByDescending(value => value.Length))
         {
             text = WithoutValue(text, value);
         }
 
-        text = WithoutSecrets(text);
+        text = WithoutStructures(Diff().Replace(text, ""));
+        text = WithoutSecrets(RejectedValue().Replace(text, Omitted));
         return text.Length <= MaxLength ? text : text[..MaxLength] + Omitted;
     }
 

@@ -6,17 +6,23 @@ namespace Dr.Modules.Restores;
 /// <param name="Services">The names of the original's Services.</param>
 public sealed record ClonedNamespace(string Original, string Name, IReadOnlyList<string> Services)
 {
+    /// <summary>The IP addresses of those Services, which Dr cannot change.</summary>
+    public IReadOnlyList<string> Addresses { get; init; } = [];
+
+    /// <summary>Whether the original is in the same cluster. If not, this is a move, and no workload is stopped.</summary>
+    public bool IsBeside { get; init; }
+
     /// <summary>
     /// Expressions for .NET and for <c>sed -E</c>, in which the name of the original is between the first and the last group. They find
     /// <c>ORIGINAL.svc</c>, and <c>SERVICE.ORIGINAL</c> unless it is in a path or begins a longer name.
     /// </summary>
     public IEnumerable<(string Pattern, int LastGroup)> HostPatterns()
     {
-        yield return ($@"(^|[^A-Za-z0-9_-]){Original}(\.svc)", 2);
+        yield return ($@"(^|%2E|[^A-Za-z0-9_-]){Original}(\.svc)", 2);
         if (Services.Count > 0)
         {
             yield return (
-                $@"((^|//|\\/|[^A-Za-z0-9_/-]|(^| )-h)({string.Join('|', Services)})\.){Original}([^A-Za-z0-9_.-]|$)",
+                $@"((^|//|:-|%[0-9A-F][0-9A-F]|\\/|[^A-Za-z0-9_/-]|(^| )-h)({string.Join('|', Services)})\.){Original}([^A-Za-z0-9_.-]|$)",
                 5
             );
         }
@@ -45,4 +51,9 @@ public sealed record ClonedNamespace(string Original, string Name, IReadOnlyList
 
     public bool IsNamedIn(string text) =>
         HostPatterns().Any(host => Regex.IsMatch(text, host.Pattern, RegexOptions.IgnoreCase));
+
+    /// <summary>Whether a pod of the clone finds that host in the clone. The pods of a StatefulSet are named POD.SERVICE.</summary>
+    public bool Contains(string host) =>
+        (this with { Original = Name }).IsNamedIn(host)
+        || (host.Split('.') is { Length: <= 2 } labels && Services.Contains(labels[^1]));
 }

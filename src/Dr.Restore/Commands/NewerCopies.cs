@@ -1,5 +1,6 @@
 using Dr.Application.Configuration;
 using Dr.Application.Status;
+using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 
@@ -54,6 +55,11 @@ internal static class NewerCopies
         async Task<string?> FindBeyondAsync(ConfiguredPoints copy, CancellationToken stop)
         {
             var end = await StoreEnd.ReadAsync(copy, invocation.Modules(), stop);
+            if (end.Point is null)
+            {
+                throw new DrException(ErrorCode.NoSuchPoint, "it has no points, so it may not be mounted", "mount it");
+            }
+
             return end.FindBeyond(
                 await StoreEnd.ReadAsync(primary, invocation.Modules(), stop),
                 parts.Select(invocation.Parts().CarrierOf)

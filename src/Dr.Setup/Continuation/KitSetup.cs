@@ -205,9 +205,11 @@ public sealed class KitSetup(
                 ConfigurationText.RecoveryIdentity,
                 string.Concat(kit.ReadIdentities().Select(identity => NewKeyFiles.TextOf(identity, environment.Clock)))
             );
-            _notes.Add(
-                $"When the kit is in the safe, delete {_folder.PathOf(ConfigurationText.RecoveryIdentity)}, which it includes."
-            );
+        }
+
+        if (_folder.PathOf(ConfigurationText.RecoveryIdentity) is var recovery && File.Exists(recovery))
+        {
+            _notes.Add($"When the kit is in the safe, delete {recovery}, which it includes.");
         }
 
         var configuration = Parse(yaml);
@@ -277,10 +279,13 @@ public sealed class KitSetup(
             );
             foreach (var module in SourceModules.Of(environment))
             {
-                var failures = await module.AdmitSigningKeyAsync(storage, cancellationToken);
-                _problems.AddRange(
-                    failures.Select(failure => $"{module.Name} of {cluster.Name}: {failure.Message}; {failure.Hint}.")
-                );
+                foreach (var failure in await module.AdmitSigningKeyAsync(storage, cancellationToken))
+                {
+                    // Data of a key that the kit lacks is not continued, and must not prevent new backups.
+                    (failure is KeyException ? _notes : _problems).Add(
+                        $"{module.Name} of {cluster.Name}: {failure.Message}; {failure.Hint}."
+                    );
+                }
             }
         }
     }

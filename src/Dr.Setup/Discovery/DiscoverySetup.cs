@@ -138,12 +138,11 @@ public sealed class DiscoverySetup(
         using var connections = reader as IDisposable;
         try
         {
-            var prefix = IsNamed
-                ? new StoreLayout(options.Prefix, name).PointsPrefix
-                : $"{options.Prefix}/".TrimStart('/');
+            // The user may have left out the prefix below which the points are.
             var owners = reader
-                .ListAsync(prefix, cancellationToken)
-                .Select(entry => StoredClusters.FolderOf(entry.Key));
+                .ListAsync($"{options.Prefix}/".TrimStart('/'), cancellationToken)
+                .Select(entry => StoredClusters.FolderOf(entry.Key))
+                .Where(owner => !IsNamed || owner == "" || Path.GetFileName(owner) == $"{name}");
             if (await owners.FirstOrDefaultAsync(owner => owner is not null, cancellationToken) is { } owner)
             {
                 throw new DrException(

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.Redaction;
 using Dr.Modules.Restores;
 
 namespace Dr.Sources.Kubernetes.Clones;
@@ -16,6 +17,7 @@ internal sealed partial class CloneLinks(
 )
 {
     private const int MaxUnpacked = 4 << 20;
+    private const int MaxWord = 12;
 
     private static readonly string[] s_certificates = [".crt", ".der", ".jks", ".p12", ".pem", ".pfx"];
 
@@ -23,21 +25,30 @@ internal sealed partial class CloneLinks(
     public Dictionary<string, ObjectName> Outside { get; } = [];
 
     /// <summary>Also adds to <see cref="Outside"/>.</summary>
+    /// <param name="variables">The environment variables that a workload takes from the object.</param>
     /// <returns>Why a program that reads the object could change data outside the clone; null if Dr sees no way.</returns>
-    public string? Inspect(ObjectName name, JsonObject content)
+    public string? Inspect(ObjectName name, JsonObject content, params IEnumerable<string> variables)
     {
-        var dangers = new List<string>();
-
         // A certificate names its own server.
-        foreach (
-            var setting in Setting
-                .In(name.Type, content)
-                .Where(setting => !s_certificates.Contains(Path.GetExtension(setting.Key)))
-        )
-        {
-            dangers.AddRange(TargetsOf(name, setting).Select(target => $"{setting.Key} of {name} leads to {target}"));
-        }
-
+        var settings = Setting
+            .In(name.Type, content)
+            .FindAll(setting => !s_certificates.Contains(Path.GetExtension(setting.Key)));
+        var context = string.Join(
+            ' ',
+            [
+                name.Name,
+                name.Type.Kind,
+                .. variables,
+                .. settings.Select(setting =>
+                    setting.Text.Length <= MaxWord ? $"{setting.Key} {setting.Text}" : setting.Key
+                ),
+            ]
+        );
+        var dangers = settings
+            .SelectMany(setting =>
+                TargetsOf(name, setting, context).Select(target => $"{setting.Key} of {name} leads to {target}")
+            )
+            .ToList();
         return dangers.FirstOrDefault();
     }
 
@@ -71,7 +82,9 @@ internal sealed partial class CloneLinks(
             .Matches(Pem().Replace(text, ""))
             .Where(match => Base64.IsValid(match.Value))
             .Select(match => Encoding.Latin1.GetString(Convert.FromBase64String(match.Value)))
-            .Prepend(text)
+            .Prepend(
+                text.Contains("%3A%2F%2F", StringComparison.OrdinalIgnoreCase) ? Uri.UnescapeDataString(text) : text
+            )
             .Select(form => form is ['\x1f', '\x8b', ..] ? Unpack(form) : form);
 
     private static string Unpack(string packed)
@@ -95,17 +108,12 @@ internal sealed partial class CloneLinks(
         }
     }
 
-    private IEnumerable<string> TargetsOf(ObjectName name, Setting setting)
+    private IEnumerable<string> TargetsOf(ObjectName name, Setting setting, string context)
     {
         foreach (var text in FormsOf(setting.Text))
         {
-            foreach (
-                var service in Dotted()
-                    .Matches(text)
-                    .Select(match => ServiceAt(match.Value))
-                    .OfType<ObjectName>()
-                    .Where(service => !IsOfCluster(service))
-            )
+            var named = Dotted().Matches(text).Select(match => ServiceAt(match.Value)).OfType<ObjectName>();
+            foreach (var service in named.Where(service => !IsOfCluster(service)))
             {
                 yield return $"the Service {service.Namespace}/{service.Name}";
             }
@@ -115,11 +123,8 @@ internal sealed partial class CloneLinks(
                 yield return "the original, in a form that Dr cannot change";
             }
 
-            foreach (
-                var address in Address
-                    .In(setting.Key, text)
-                    .Where(address => !IsInClone(address.Host) && ServiceAt(address.Host) is null)
-            )
+            var addresses = ServerAddress.In(setting.Key, text, context);
+            foreach (var address in addresses.Where(found => !IsInClone(found.Host) && ServiceAt(found.Host) is null))
             {
                 Outside.TryAdd($"{address}", name);
                 if (address.IsDatabase)
@@ -136,12 +141,7 @@ internal sealed partial class CloneLinks(
         return services.GetValueOrDefault(host) ?? services.GetValueOrDefault(string.Join('.', labels.TakeLast(2)));
     }
 
-    // The pods of a StatefulSet are named POD.SERVICE.
-    private bool IsInClone(string host) =>
-        clones.Any(clone =>
-            (clone with { Original = clone.Name }).IsNamedIn(host)
-            || (host.Split('.') is [_, var service] && clone.Services.Contains(service))
-        );
+    private bool IsInClone(string host) => clones.Any(clone => clone.Contains(host));
 
     [GeneratedRegex(@"(?<![\w-])(?>[\w-]+(\.[\w-]+)+)")]
     private static partial Regex Dotted();

@@ -160,7 +160,7 @@ internal sealed class ClaimPlanner(
     {
         foreach (var claim in claims.Where(claim => claim.Binding == ClaimBinding.Reattach))
         {
-            var name = new ObjectName(ApiTypes.Claims, claim.Name.Split('/')[0], claim.Name.Split('/')[1]);
+            var name = NameOf(claim);
             if (
                 await client.FindAsync(name, cancellationToken) is null
                 && await FindVolumeAsync(client, claim.Volume!, cancellationToken) is { } volume
@@ -281,7 +281,7 @@ internal sealed class ClaimPlanner(
             : throw new DrException(
                 ErrorCode.Failed,
                 $"cannot restore the claim {claim.Name} yet: the cluster is about to delete the data of its PersistentVolume {name.Name}",
-                $"keep its data now with {Terminations.RetainCommand(name.Name)}, then run this command again"
+                await Terminations.PrecautionAsync(client, NameOf(claim), cancellationToken) + "run this command again"
             );
     }
 
@@ -292,4 +292,7 @@ internal sealed class ClaimPlanner(
     ) => client.FindAsync(new ObjectName(ApiTypes.Volumes, null, name), cancellationToken);
 
     private static string PathOf(ObjectName claim) => $"{claim.Namespace}/{claim.Name}";
+
+    private static ObjectName NameOf(PlannedClaim claim) =>
+        new(ApiTypes.Claims, claim.Name.Split('/')[0], claim.Name.Split('/')[1]);
 }

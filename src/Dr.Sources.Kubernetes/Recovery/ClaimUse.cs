@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Sources.Kubernetes.Trees;
 
 namespace Dr.Sources.Kubernetes.Recovery;
 
@@ -8,16 +9,22 @@ namespace Dr.Sources.Kubernetes.Recovery;
 internal static class ClaimUse
 {
     /// <param name="claims">Each as <c>NAMESPACE/CLAIM</c>.</param>
-    public static bool Any(JsonObject content, IReadOnlySet<string> claims)
+    public static bool Any(JsonObject content, IReadOnlySet<string> claims) =>
+        NamesIn(content).Any(claim => claims.Contains($"{content.TextAt("metadata", "namespace")}/{claim}"));
+
+    public static IEnumerable<string> NamesIn(JsonObject content)
     {
-        var (space, name) = (content.TextAt("metadata", "namespace"), content.TextAt("metadata", "name"));
+        if (PodSpecs.In(content).FirstOrDefault().Spec is not { } pod)
+        {
+            return [];
+        }
+
+        var name = content.TextAt("metadata", "name");
         var (first, replicas) = (
             (int?)(long?)content.At("spec", "ordinals", "start") ?? 0,
             (int?)(long?)content.At("spec", "replicas") ?? 0
         );
-        var named = (content.At("spec", "template") ?? content)
-            .ListAt("spec", "volumes")
-            .Select(volume => volume.TextAt("persistentVolumeClaim", "claimName"));
+        var named = pod.ListAt("volumes").Select(volume => volume.TextAt("persistentVolumeClaim", "claimName"));
         var generated =
             from template in content.ListAt("spec", "volumeClaimTemplates")
             from ordinal in Enumerable.Range(first, replicas)
@@ -25,6 +32,6 @@ internal static class ClaimUse
                 CultureInfo.InvariantCulture,
                 $"{template.TextAt("metadata", "name")}-{name}-{ordinal}"
             );
-        return named.Concat(generated).Any(claim => claims.Contains($"{space}/{claim}"));
+        return named.Concat(generated).OfType<string>();
     }
 }

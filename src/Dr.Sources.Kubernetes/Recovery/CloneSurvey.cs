@@ -15,9 +15,6 @@ namespace Dr.Sources.Kubernetes.Recovery;
 internal sealed class CloneSurvey(ApiClient client, ObjectsInventory inventory, SelectedObjects selected)
 {
     private readonly NamespaceMapping _mapping = new(inventory.NamespaceMapping, inventory.Clones);
-    private readonly Dictionary<ObjectName, string?> _dangers = [];
-    private readonly List<string> _stopped = [];
-    private readonly List<string> _omitted = [];
 
     public List<Finding> Findings { get; } = [];
 
@@ -26,6 +23,7 @@ internal sealed class CloneSurvey(ApiClient client, ObjectsInventory inventory, 
         ApiClient client,
         IReadOnlyDictionary<string, string> names,
         SelectedObjects selected,
+        bool isBeside,
         CancellationToken cancellationToken
     )
     {
@@ -39,12 +37,20 @@ internal sealed class CloneSurvey(ApiClient client, ObjectsInventory inventory, 
         [
             .. names
                 .Where(pair => pair.Key != pair.Value)
-                .Select(pair => new ClonedNamespace(pair.Key, pair.Value, [.. services[pair.Key]])),
+                .Select(pair => new ClonedNamespace(pair.Key, pair.Value, [.. services[pair.Key]])
+                {
+                    IsBeside = isBeside,
+                    Addresses =
+                    [
+                        .. live.Where(service => service.Name.Namespace == pair.Key)
+                            .SelectMany(service => service.Addresses)
+                            .Except(["None", ""]),
+                    ],
+                }),
         ];
     }
 
-    /// <param name="isBeside">Whether the original is in the same cluster. If not, this is a move, and nothing is stopped.</param>
-    public async Task<SelectionPlan> AddAsync(SelectionPlan plan, bool isBeside, CancellationToken cancellationToken)
+    public async Task<SelectionPlan> AddAsync(SelectionPlan plan, CancellationToken cancellationToken)
     {
         var links = new CloneLinks(inventory.Clones!, await FindOtherServicesAsync(cancellationToken));
         var copies = selected.All.FindAll(item => item.IsCopy && !plan.Colliding.Contains($"{item.Name}"));
@@ -53,15 +59,17 @@ internal sealed class CloneSurvey(ApiClient client, ObjectsInventory inventory, 
             .Select(item => links.InspectAlias(item.Name, Redirected(item)))
             .FirstOrDefault(danger => danger is not null);
 
+        var stops = new CloneStops(copies, client.Capabilities.Version);
+
         // An operator acts on a custom resource, so that counts as a workload.
         foreach (
             var item in copies.Where(item => IsWritten(plan, item) && (HasPods(item) || !item.Name.Type.IsKubernetes))
         )
         {
             var danger = await FindDangerAsync(links, item, cancellationToken) ?? (HasPods(item) ? alias : null);
-            if (danger is not null && isBeside)
+            if (danger is not null && inventory.Clones![0].IsBeside)
             {
-                Stop(item, danger, copies);
+                stops.Stop(item, danger);
             }
         }
 
@@ -70,7 +78,8 @@ internal sealed class CloneSurvey(ApiClient client, ObjectsInventory inventory, 
                 .Outside.GroupBy(address => address.Value, address => address.Key)
                 .Select(addresses => Outside(addresses.Key, addresses))
         );
-        return plan with { Stopped = _stopped, Colliding = [.. plan.Colliding, .. _omitted] };
+        Findings.AddRange([.. stops.Stopped.Values, .. stops.Omitted.Values]);
+        return plan with { Stopped = [.. stops.Stopped.Keys], Colliding = [.. plan.Colliding, .. stops.Omitted.Keys] };
     }
 
     private static bool HasPods(SelectedObject item) => PodSpecs.In(item.Content!).Any();
@@ -115,6 +124,15 @@ internal sealed class CloneSurvey(ApiClient client, ObjectsInventory inventory, 
                 .OfType<string>(),
         ];
 
+    private static IEnumerable<string> VariablesFrom(ObjectName holder, JsonObject workload) =>
+        from pod in PodSpecs.In(workload)
+        from container in pod.Spec.ListAt("containers").Concat(pod.Spec.ListAt("initContainers"))
+        from variable in container.ListAt("env")
+        where
+            variable.TextAt("valueFrom", holder.Type == ApiTypes.Secrets ? "secretKeyRef" : "configMapKeyRef", "name")
+            == holder.Name
+        select variable.TextAt("name")!;
+
     private bool IsWritten(SelectionPlan plan, SelectedObject item) =>
         inventory.Existing != ExistingMode.Keep || plan.Missing?.Contains($"{item.Name}") != false;
 
@@ -153,11 +171,7 @@ internal sealed class CloneSurvey(ApiClient client, ObjectsInventory inventory, 
         var danger = links.Inspect(workload.Name, content);
         foreach (var name in maps.Union(secrets))
         {
-            if (!_dangers.TryGetValue(name, out var found))
-            {
-                _dangers[name] = found = await InspectAsync(links, name, cancellationToken);
-            }
-
+            var found = await InspectAsync(links, name, VariablesFrom(name, content), cancellationToken);
             danger ??= found;
         }
 
@@ -165,7 +179,12 @@ internal sealed class CloneSurvey(ApiClient client, ObjectsInventory inventory, 
     }
 
     /// <param name="name">Of a ConfigMap or a Secret of the clone.</param>
-    private async Task<string?> InspectAsync(CloneLinks links, ObjectName name, CancellationToken cancellationToken)
+    private async Task<string?> InspectAsync(
+        CloneLinks links,
+        ObjectName name,
+        IEnumerable<string> variables,
+        CancellationToken cancellationToken
+    )
     {
         var stored = selected.All.Find(item => item.Name == name);
         try
@@ -175,7 +194,7 @@ internal sealed class CloneSurvey(ApiClient client, ObjectsInventory inventory, 
                 && await client.FindAsync(name, cancellationToken) is { } existing
             )
             {
-                return links.Inspect(name, existing);
+                return links.Inspect(name, existing, variables);
             }
         }
         catch (ClusterException exception) when (exception.Kind == ClusterErrorKind.Forbidden)
@@ -193,55 +212,6 @@ internal sealed class CloneSurvey(ApiClient client, ObjectsInventory inventory, 
         var source = item.Owners.FirstOrDefault(owner => owner.Kind.Contains("Secret", StringComparison.Ordinal));
         return source is not null && !JsonNode.DeepEquals(content["data"], item.Content!["data"])
             ? $"the {source.Kind} {source.Name} would write the address of the original into {name} again"
-            : links.Inspect(name, content);
+            : links.Inspect(name, content, variables);
     }
-
-    private void Stop(SelectedObject item, string danger, List<SelectedObject> copies)
-    {
-        if (_omitted.Concat(_stopped).Contains($"{item.Name}"))
-        {
-            return;
-        }
-
-        var canStop = item.Name.Type != ApiTypes.Pods || client.Capabilities.Version >= StoppedWorkloads.ForPods;
-        if (canStop && StoppedWorkloads.Stop(item.Name, Redirected(item)) is { } start)
-        {
-            _stopped.Add($"{item.Name}");
-            Findings.Add(
-                new(
-                    Severity.Warning,
-                    Codes.Objects.Collision,
-                    $"{item.Name}",
-                    $"stays stopped, because {danger}",
-                    $"change that in the clone, or accept it; then start it with `{start}`"
-                )
-            );
-        }
-        else
-        {
-            _omitted.Add($"{item.Name}");
-            Findings.Add(
-                new(
-                    Severity.Warning,
-                    Codes.Objects.Collision,
-                    $"{item.Name}",
-                    $"is not written, because {danger}",
-                    $"print it with `dr-restore get`, change its addresses and its namespace, and run `kubectl -n {item.Name.Namespace} create -f FILE`"
-                )
-            );
-        }
-
-        foreach (
-            var controller in copies.Where(other =>
-                !other.Name.Type.IsKubernetes && other.Name.Namespace == item.Name.Namespace && Controls(other, item)
-            )
-        )
-        {
-            Stop(controller, $"its controller would start {item.Name}", copies);
-        }
-    }
-
-    private static bool Controls(SelectedObject controller, SelectedObject item) =>
-        item.Owners.Any(owner => (owner.Kind, owner.Name) == (controller.Name.Type.Kind, controller.Name.Name))
-        || controller.Content.TextAt("spec", "scaleTargetRef", "name") == item.Name.Name;
 }

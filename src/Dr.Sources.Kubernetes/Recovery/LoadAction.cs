@@ -21,8 +21,11 @@ internal sealed class LoadAction(TargetCluster target, ReplacedObjects replaced,
         using var staged = StagedObjects.Open(context.Folder);
         using var progress = new LoadProgress(context.Folder);
         var decoded = await DecodedObjects.ReadAsync(source, target.Inventory, cancellationToken);
+        var stops = CloneStops.ForFiles(context, staged, client.Capabilities.Version);
+        staged.Stop(context.Folder, stops.Stopped.Keys);
         var load = new ObjectLoad(client, types, staged, target.Inventory, replaced)
         {
+            Omitted = stops.Omitted,
             Status = decoded is null ? null : new(client, types, decoded, target.Inventory),
         };
         await ClaimPlanner.ReattachAsync(client, context.Plan.Claims ?? [], cancellationToken);
@@ -56,7 +59,7 @@ internal sealed class LoadAction(TargetCluster target, ReplacedObjects replaced,
             {
                 Findings = [],
             },
-            [.. FindingList.Shorten(all.Findings), .. Notes(load), .. replaced.Findings]
+            [.. FindingList.Shorten(all.Findings), .. Notes(load), .. replaced.Findings, .. stops.Stopped.Values]
         );
     }
 

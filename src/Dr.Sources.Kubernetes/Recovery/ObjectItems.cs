@@ -134,6 +134,7 @@ internal static class ObjectItems
                             IsDegrading: true,
                             Code: Codes.Objects.Collision
                                 or Codes.Objects.HistoryUnread
+                                or Codes.Objects.Terminating
                                 or Codes.Objects.NewerRelease
                                 or Codes.Objects.SelectorUnmatched
                         }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
+using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Planning;
@@ -26,6 +27,9 @@ internal sealed class ObjectLoad(
 
     /// <summary>Null unless the objects are etcd's.</summary>
     public StoredStatus? Status { get; init; }
+
+    /// <summary>By name: the objects that must not be written, and why.</summary>
+    public IReadOnlyDictionary<string, Finding>? Omitted { get; init; }
 
     /// <summary>Modifies each object before it is written; null for none.</summary>
     public Action<JsonObject>? Adapt { get; set; }
@@ -110,6 +114,12 @@ internal sealed class ObjectLoad(
         if (one.IsKept(inventory))
         {
             tally.Keep();
+            return;
+        }
+
+        if (Omitted?.GetValueOrDefault($"{one.Name}") is { } omission)
+        {
+            tally.Refuse(one.Name, omission);
             return;
         }
 

@@ -97,7 +97,13 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
         inventory.NamespaceMapping is { } names
             ? inventory with
             {
-                Clones = await CloneSurvey.ListClonesAsync(client, names, selected, cancellationToken),
+                Clones = await CloneSurvey.ListClonesAsync(
+                    client,
+                    names,
+                    selected,
+                    (await _target.ReadAsync(cancellationToken)).IsSameCluster,
+                    cancellationToken
+                ),
             }
             : inventory;
 
@@ -210,7 +216,7 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
         if (inventory.Clones is not null)
         {
             var clones = new CloneSurvey(client, inventory, selected);
-            selection = await clones.AddAsync(selection, isSameCluster, cancellationToken);
+            selection = await clones.AddAsync(selection, cancellationToken);
             _ofClones = clones.Findings;
         }
 

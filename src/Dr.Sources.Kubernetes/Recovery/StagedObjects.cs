@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Sources.Kubernetes.Clones;
 using Dr.Sources.Kubernetes.Leaks;
 using Microsoft.Win32.SafeHandles;
 
@@ -14,6 +15,7 @@ namespace Dr.Sources.Kubernetes.Recovery;
 public sealed class StagedObjects : IDisposable
 {
     private readonly SafeFileHandle _file;
+    private HashSet<string> _stopped = [];
 
     private StagedObjects(SafeFileHandle file, IReadOnlyList<StagedObject> objects, IReadOnlyList<StagedWave> waves)
     {
@@ -72,11 +74,31 @@ public sealed class StagedObjects : IDisposable
         return new StagedObjects(File.OpenHandle(FileIn(folder)), objects, waves)
         {
             RequiredStatus = new(StatusIn(folder)),
+            _stopped = File.Exists(StoppedIn(folder)) ? [.. File.ReadLines(StoppedIn(folder))] : [],
         };
     }
 
-    /// <summary>The object as it was captured, without owners. Safe for concurrent use.</summary>
+    /// <summary>Makes <see cref="Read(StagedObject)"/> return these workloads without pods, also in later steps.</summary>
+    public void Stop(string folder, IEnumerable<string> names)
+    {
+        _stopped.UnionWith(names);
+        File.WriteAllLines(StoppedIn(folder), _stopped);
+    }
+
+    /// <summary>The object as it is to be written, without owners. Safe for concurrent use.</summary>
     public JsonObject Read(StagedObject one)
+    {
+        var content = ReadStaged(one);
+        if (_stopped.Count > 0 && _stopped.Contains($"{one.Name}"))
+        {
+            StoppedWorkloads.Stop(one.Name, content);
+        }
+
+        return content;
+    }
+
+    /// <summary>The same, regardless of <see cref="Stop"/>.</summary>
+    public JsonObject ReadStaged(StagedObject one)
     {
         var bytes = new byte[one.Length];
         for (var filled = 0; filled < bytes.Length; )
@@ -93,6 +115,8 @@ public sealed class StagedObjects : IDisposable
     }
 
     public void Dispose() => _file.Dispose();
+
+    private static string StoppedIn(string folder) => Path.Combine(folder, "staged.stopped");
 
     private static (List<StagedObject> Objects, List<StagedWave> Waves) Read(string path)
     {

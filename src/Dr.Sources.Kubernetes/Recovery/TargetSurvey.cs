@@ -96,16 +96,7 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source)
             .ToList();
         await FindAsync(spaces.Concat(names), cancellationToken);
 
-        // ClaimPlanner decides about claims.
-        foreach (
-            var name in spaces
-                .Concat(names)
-                .Where(name => name.Type != ApiTypes.Claims)
-                .OrderBy(name => name.Type != ApiTypes.Namespaces)
-        )
-        {
-            await Terminations.RefuseAsync(client, name, Found(name), cancellationToken);
-        }
+        await CheckTerminatingAsync([.. spaces, .. names], cancellationToken);
 
         if (decoded is not null && inventory is { Existing: ExistingMode.Replace, NamespaceMapping: null })
         {
@@ -143,6 +134,25 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source)
                 .. definitions[true],
             ],
         };
+    }
+
+    private async Task CheckTerminatingAsync(List<ObjectName> names, CancellationToken cancellationToken)
+    {
+        var existing = names
+            .Distinct()
+            .Where(name => Found(name) is not null)
+            .ToDictionary(name => name, name => Found(name)!);
+
+        // ClaimPlanner decides about claims. The advice for a namespace covers all in it.
+        var others = existing
+            .Keys.Where(name => name.Type != ApiTypes.Claims)
+            .OrderBy(name => name.Type != ApiTypes.Namespaces);
+        foreach (var name in others)
+        {
+            await Terminations.RefuseAsync(client, name, existing[name], cancellationToken);
+        }
+
+        Findings.AddRange(await Terminations.CheckUsedClaimsAsync(client, existing, cancellationToken));
     }
 
     private static string DefinitionOf(ResourceType type) => $"{CustomTypes.Definitions} {type.Name}";

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 
 namespace Dr.Sources.Kubernetes.Recovery;
@@ -36,7 +37,53 @@ internal static class Terminations
         }
     }
 
-    private static async Task<string> PrecautionAsync(
+    /// <summary>A change of a workload replaces its pods, which may be all that holds a deleted claim.</summary>
+    /// <param name="selected">The objects of the restore, as the target has them.</param>
+    /// <returns>A warning for each such claim that is not selected, and whose volume is retained.</returns>
+    /// <exception cref="DrException">The volume of one is not.</exception>
+    public static async Task<List<Finding>> CheckUsedClaimsAsync(
+        ApiClient client,
+        IReadOnlyDictionary<ObjectName, JsonObject> selected,
+        CancellationToken cancellationToken
+    )
+    {
+        var findings = new List<Finding>();
+        var used = selected.SelectMany(item =>
+            ClaimUse.NamesIn(item.Value).Select(claim => new ObjectName(ApiTypes.Claims, item.Key.Namespace, claim))
+        );
+        foreach (var name in used.Where(name => name.Namespace is not null).Except(selected.Keys))
+        {
+            if (!IsTerminating(await FindIfAllowedAsync(client, name, cancellationToken)))
+            {
+                continue;
+            }
+
+            var hint = $"to get the claim back with its volume, add pvc/{name.Namespace}/{name.Name} to the command";
+            if (await PrecautionAsync(client, name, cancellationToken) is [_, ..] precaution)
+            {
+                throw new DrException(
+                    ErrorCode.Failed,
+                    $"will not restore: {name} is being deleted, and its disk goes with the pods of a selected workload",
+                    $"{hint}. Otherwise {precaution}run it again"
+                );
+            }
+
+            findings.Add(
+                new(
+                    Severity.Warning,
+                    Codes.Objects.Terminating,
+                    $"{name}",
+                    "is being deleted, and a selected workload uses it",
+                    hint
+                )
+            );
+        }
+
+        return findings;
+    }
+
+    /// <returns>The start of a hint; empty if no disk is in danger.</returns>
+    public static async Task<string> PrecautionAsync(
         ApiClient client,
         ObjectName name,
         CancellationToken cancellationToken
@@ -52,10 +99,14 @@ internal static class Terminations
             var bound = await FindEndingAsync(client, name, cancellationToken);
             var volumes = await client.ListAsync(
                 ApiTypes.Volumes,
-                volume => PolicyOf(volume) == Retain ? null : volume.TextAt("metadata", "name"),
+                volume =>
+                    PolicyOf(volume) != Retain
+                    && (bound.Contains(volume.TextAt("metadata", "name")) || IsReleased(volume))
+                        ? volume.TextAt("metadata", "name")
+                        : null,
                 cancellationToken
             );
-            return volumes.Intersect(bound).OfType<string>().ToList() is [_, ..] endangered
+            return volumes.OfType<string>().ToList() is [_, ..] endangered
                 ? $"first keep the disks that would be deleted too: {RetainCommand(endangered)}; then "
                 : "";
         }
@@ -63,6 +114,13 @@ internal static class Terminations
         {
             return $"if claims are being deleted too, first keep their disks with {RetainCommand("NAME")}; then ";
         }
+
+        bool IsReleased(JsonObject volume) =>
+            volume.TextAt("spec", "claimRef", "namespace") == (name.Namespace ?? name.Name)
+            && (
+                volume.TextAt("status", "phase") != "Bound"
+                || (name.Type == ApiTypes.Claims && volume.TextAt("spec", "claimRef", "name") == name.Name)
+            );
     }
 
     // A pod may be all that holds a deleted claim, and an owner takes its claims with it.
@@ -80,5 +138,21 @@ internal static class Terminations
                     : null,
             cancellationToken
         );
+    }
+
+    private static async Task<JsonObject?> FindIfAllowedAsync(
+        ApiClient client,
+        ObjectName name,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return await client.FindAsync(name, cancellationToken);
+        }
+        catch (ClusterException exception) when (exception.Kind == ClusterErrorKind.Forbidden)
+        {
+            return null;
+        }
     }
 }

@@ -62,7 +62,7 @@ public static class TablePlanner
             $"table {table.Schema}.{table.Name}",
             $"restored as {table}",
             table.Exists
-                ? $"the existing table is REPLACED; unless the store has all its rows, it stays as {table.Old}"
+                ? $"the existing table is REPLACED; if it has other rows, it stays as {table.Old}"
                 : "there is no table of that name on the server"
         );
 

@@ -120,7 +120,7 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
     {
         var inventory = plan.Inventory.RequiredMySql;
         var server = new TargetServer(inventory);
-        var replaced = new ReplacedSchema(server, new(setup, plan.Run, source, Name));
+        var replaced = new ReplacedSchema(server, new(setup, plan.Run, source, Name), setup.Clock);
         var preflight = new PreflightAction(Preflight(plan.Inventory), source);
         IReadOnlyList<IStepAction> actions = source switch
         {

@@ -1,10 +1,8 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
-using Dr.Json;
 using Dr.Modules.Restores;
 using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Cluster;
@@ -50,7 +48,10 @@ internal sealed class ClaimFill
     /// <exception cref="DrException">The claim cannot be held.</exception>
     public async Task PrepareAsync(CancellationToken cancellationToken)
     {
-        if (IsHeld && await FindBoundAsync(await ReadRecordAsync(cancellationToken), cancellationToken) is null)
+        if (
+            IsHeld
+            && await FindBoundAsync(await FilledVolume.LoadAsync(_record, cancellationToken), cancellationToken) is null
+        )
         {
             await _hold.TakeAsync(cancellationToken);
         }
@@ -65,16 +66,12 @@ internal sealed class ClaimFill
         CancellationToken cancellationToken
     )
     {
-        if (await ReadRecordAsync(cancellationToken) is not { } filled)
+        if (await FilledVolume.LoadAsync(_record, cancellationToken) is not { } filled)
         {
             try
             {
                 filled = await FillAsync(nodes, node, storageClass, cancellationToken);
-                await new LocalHost("this machine", _api.Clock).PutAsync(
-                    _record,
-                    new MemoryStream(DrJson.ToBytes(filled)),
-                    CancellationToken.None
-                );
+                await filled.SaveAsync(_record, _api.Clock);
             }
             catch (Exception exception) when (exception is DrException or OperationCanceledException)
             {
@@ -220,10 +217,21 @@ internal sealed class ClaimFill
         );
         _context.Report($"{Fill.Claim}, {HumanText.Size(Fill.Snapshot.Bytes)}, on {pod.Node}");
         var files = new NodeVolume(_context.Plan.Run, target, node.Folder, mount is not null);
+        return await RestoreFilesAsync(node, files, result, cancellationToken);
+    }
+
+    private async Task<FilledVolume> RestoreFilesAsync(
+        NodeRestic node,
+        NodeVolume files,
+        FilledVolume result,
+        CancellationToken cancellationToken
+    )
+    {
+        var clone = new CloneFiles(node.Host, files, _context.Plan, Fill.Snapshot);
         var (state, refused) = await files.StageAsync(node, !Fill.Replaces, cancellationToken);
         if (state == VolumeScripts.Kept)
         {
-            return result with { IsKept = true };
+            return result with { IsKept = true, OfClone = await clone.InspectAsync(cancellationToken) };
         }
 
         await (IsHeld ? _hold.ReadAsync(cancellationToken) : RefuseUsedAsync(cancellationToken));
@@ -233,23 +241,15 @@ internal sealed class ClaimFill
             new() { [HeldClaims.FilledBy] = $"{_context.Plan.Run}" },
             cancellationToken
         );
-        var redirected = await files.RedirectAsync(node.Host, _context.Plan, cancellationToken);
+        var redirected = await clone.RedirectAsync(cancellationToken);
         var old = await files.PlaceAsync(node.Host, cancellationToken);
         return result with
         {
             OldData = [.. old.Select(path => $"{Fill.Claim}:/{Path.GetFileName(path)}")],
             RefusedAttributes = refused,
-            Notices = redirected,
+            OfClone = [.. redirected, .. await clone.InspectAsync(cancellationToken)],
         };
     }
-
-    private async Task<FilledVolume?> ReadRecordAsync(CancellationToken cancellationToken) =>
-        File.Exists(_record)
-            ? JsonSerializer.Deserialize<FilledVolume>(
-                await File.ReadAllBytesAsync(_record, cancellationToken),
-                DrJson.Options
-            )
-            : null;
 
     /// <returns>The filled volume, if the claim has it. An earlier release gave it the name of the lost one.</returns>
     private async Task<string?> FindBoundAsync(FilledVolume? filled, CancellationToken cancellationToken) =>

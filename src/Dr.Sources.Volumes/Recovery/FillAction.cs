@@ -95,7 +95,10 @@ internal sealed class FillAction(VolumeTools tools, RestoreSource.FromPoint sour
             : StepOutcome.With(
                 $"{HumanText.Count(filled.Count(volume => !volume.IsKept), "volume")} filled and checked",
                 new FilledVolumes(filled),
-                [.. failures.Select(failure => Failed(plan, failure.Key, failure.Value))]
+                [
+                    .. failures.Select(failure => Failed(plan, failure.Key, failure.Value)),
+                    .. filled.SelectMany(volume => volume.OfClone),
+                ]
             );
 
     private static async Task<VolumePlacement> PlaceAsync(

@@ -61,7 +61,6 @@ internal static class FillCheck
                     snapshot is { IsStale: false, IsIncomplete: false } ? [] : [PlaceAction.Partial(snapshot)]
                 );
                 findings.AddRange(NodeVolume.Lacks(snapshot, filled.RefusedAttributes));
-                findings.AddRange(filled.Notices);
                 findings.AddRange(filled.IsUnpinned ? [ClaimFiles.Unpinned(snapshot)] : []);
             }
         }

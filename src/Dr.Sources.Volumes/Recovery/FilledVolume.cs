@@ -1,4 +1,7 @@
+using System.Text.Json;
 using Dr.Findings;
+using Dr.Infrastructure.Hosts;
+using Dr.Json;
 
 namespace Dr.Sources.Volumes.Recovery;
 
@@ -20,7 +23,24 @@ internal sealed record FilledVolume(string Claim, string Volume)
     /// <summary>The extended attributes that its file system has not accepted.</summary>
     public IReadOnlyList<string> RefusedAttributes { get; init; } = [];
 
-    public IReadOnlyList<Finding> Notices { get; init; } = [];
+    /// <summary>See <see cref="CloneFiles"/>.</summary>
+    public IReadOnlyList<Finding> OfClone { get; init; } = [];
+
+    /// <returns>Null if no earlier attempt has saved it.</returns>
+    public static async Task<FilledVolume?> LoadAsync(string file, CancellationToken cancellationToken) =>
+        File.Exists(file)
+            ? JsonSerializer.Deserialize<FilledVolume>(
+                await File.ReadAllBytesAsync(file, cancellationToken),
+                DrJson.Options
+            )
+            : null;
+
+    public Task SaveAsync(string file, TimeProvider clock) =>
+        new LocalHost("this machine", clock).PutAsync(
+            file,
+            new MemoryStream(DrJson.ToBytes(this)),
+            CancellationToken.None
+        );
 }
 
 internal sealed record FilledVolumes(IReadOnlyList<FilledVolume> Volumes);

@@ -1,6 +1,5 @@
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Format;
@@ -22,7 +21,8 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
     // To remove what was restored so far.
     private static readonly TimeSpan s_grace = TimeSpan.FromMinutes(1);
 
-    private string[] Parameters =>
+    /// <summary>The first ones of each script.</summary>
+    public string[] Parameters =>
         [
             target.Path,
             $"{run}",
@@ -69,49 +69,6 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
                 }
             }
         }
-    }
-
-    /// <summary>Makes the staged configuration files of a clone lead to the clone. Call it before <see cref="PlaceAsync"/>.</summary>
-    /// <returns>A notice with the files that were changed, if any were.</returns>
-    public async Task<IReadOnlyList<Finding>> RedirectAsync(
-        IHost host,
-        RestorePlan plan,
-        CancellationToken cancellationToken
-    )
-    {
-        const int MaxNamed = 20;
-        if (
-            plan.Claims?.FirstOrDefault(claim => claim.Captured == target.Snapshot.Name)
-            is not { InClone: { } clone } planned
-        )
-        {
-            return [];
-        }
-
-        var patterns = string.Join('\n', clone.HostPatterns().Select(each => each.Pattern));
-        var script = string.Concat(
-            clone.HostPatterns().Select(each => $@"s#{each.Pattern}#\1{clone.Name}\{each.LastGroup}#gI;")
-        );
-
-        // Twice, because two names may share the character between them.
-        var output = await host.RequireAsync(
-            $"change the addresses in the files of {planned.Name}",
-            HostCommand.Syncing(VolumeScripts.Redirect, [.. Parameters, patterns, script + script]),
-            cancellationToken
-        );
-        var files = output.Split('\0', StringSplitOptions.RemoveEmptyEntries).Select(file => file[1..]).ToList();
-        return files.Count == 0
-            ? []
-            :
-            [
-                new(
-                    Severity.Notice,
-                    Codes.Objects.Collision,
-                    planned.Name,
-                    $"the addresses of {clone.Original} were changed to those of {clone.Name} in {HumanText.Count(files.Count, "file")}: {string.Join(", ", files.Take(MaxNamed))}",
-                    "`dr-restore get` prints a file as it was stored"
-                ),
-            ];
     }
 
     /// <returns>The directories that have the old data.</returns>

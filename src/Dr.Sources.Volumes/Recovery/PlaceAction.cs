@@ -26,15 +26,18 @@ internal sealed class PlaceAction(HostSet hosts, TargetCheck check) : IStepActio
         var (placed, old, findings) = (new List<string>(), new List<string>(), new List<Finding>());
         foreach (var target in plan.RequiredVolumes.Targets.Where(target => states.ContainsKey(target.Volume)))
         {
+            var volume = new NodeVolume(plan.Run, target, plan.Inventory.Host(host).Directory);
+            var clone = new CloneFiles(hosts[host], volume, plan, target.Snapshot);
             if (states[target.Volume] == VolumeScripts.Kept)
             {
+                findings.AddRange(await clone.InspectAsync(cancellationToken));
                 findings.Add(await KeptAsync(plan.RequiredVolumes, target, cancellationToken));
                 continue;
             }
 
-            var volume = new NodeVolume(plan.Run, target, plan.Inventory.Host(host).Directory);
-            findings.AddRange(await volume.RedirectAsync(hosts[host], plan, cancellationToken));
+            findings.AddRange(await clone.RedirectAsync(cancellationToken));
             var replaced = await volume.PlaceAsync(hosts[host], cancellationToken);
+            findings.AddRange(await clone.InspectAsync(cancellationToken));
             placed.Add(target.Volume);
             old.AddRange(replaced.Select(path => $"{host}:{path}"));
             findings.AddRange(

@@ -13,7 +13,7 @@ internal static class VolumeScripts
         """;
 
     // The files are staged on the volume's own file system, so that putting them in place is a rename.
-    private const string Places =
+    public const string Places =
         $"first_file() {{ {FirstFile}; }}\n"
         + """
             path=$(readlink -m -- "$1") run=$2 marker=$3 name=$4 kubelet=$5; shift 5
@@ -53,19 +53,6 @@ internal static class VolumeScripts
             done
             [ -d "$new" ] && { sync -f "$stage" 2>/dev/null || sync; } && printf '%s\n' "$lacking" >"$stage/staged" || { rm -rf "$stage"; exit 1; }
             printf 'staged %s\n' "$lacking"
-            """;
-
-    /// <summary>Further parameters: the patterns for grep, and the script for sed. Edits the staged files, and prints their names.</summary>
-    public const string Redirect =
-        Places
-        + """
-
-            [ -d "$new" ] && [ ! -e "$stage/cleared" ] || exit 0
-            set -e; export LC_ALL=C; cd "$new"
-            find . -type f -size -1025k -regextype posix-extended -iregex '.*\.(cfg|cnf|conf|env|ini|json|php|properties|toml|xml|ya?ml)' \
-              -exec sh -c 'grep -lZIiE -e "$0" -- "$@"; [ $? -le 1 ]' "$1" {} + >>"$stage/redirected"
-            xargs -0r sed -Ei -e "$2" -- <"$stage/redirected"
-            sort -zu "$stage/redirected"
             """;
 
     /// <summary>Prints where the old data is, if there was any.</summary>

@@ -1,5 +1,5 @@
+using Dr.Infrastructure.Redaction;
 using Dr.Modules.Restores;
-using Dr.Sources.Kubernetes.Clones;
 
 namespace Dr.Sources.Kubernetes.Tests.Model;
 
@@ -11,6 +11,7 @@ public sealed class CloneAddressTests
     [InlineData("db-0.db.NS.svc.cluster.local:5432")]
     [InlineData("postgres://shop:shop@db.NS/shop")]
     [InlineData("db.NS,db.NS,db.NS")]
+    [InlineData("${HOST:-db.NS} app%40db.NS%3A5432")]
     [InlineData("search NS.svc.cluster.local")]
     [InlineData("mysql -hdb.NS --namespace=NS")]
     [InlineData("/etc/db.shop db.shop.example.com www.shop db.workshop.svc mydb.shop shop")]
@@ -32,13 +33,26 @@ public sealed class CloneAddressTests
     )]
     [InlineData("app.ini", "[database]\nHOST = a.example.com:5432\n", "a.example.com:5432 database")]
     [InlineData("HOOK", "https://chat.example.com/T0/token", "chat.example.com")]
+    [InlineData("host", "a.example.com", "a.example.com database")]
+    [InlineData(
+        "app.yml",
+        "host: a.example.com\nport: 5432\nsmtp_host: b.example.com",
+        "a.example.com database, b.example.com"
+    )]
+    [InlineData("URL", "postgres://u:p@pgprod01/a", "pgprod01 database")]
+    [InlineData("wp-config.php", "define( 'DB_HOST', 'a.example.com' );", "a.example.com database")]
+    [InlineData("INSTANCE", "shop-1:europe-west3:main", "shop-1:europe-west3:main database")]
+    [InlineData("MAIL", "smtp://john.doe:12345;x=Pw@mail.example.com", "mail.example.com")]
+    [InlineData("config.js", "db: {\nhost: process.env.HOST,\nserver: name }", "")]
     [InlineData("PASSWORD", "host=my.secret", "")]
     public void An_address_has_no_credentials(string key, string text, string expected) =>
         Assert.Equal(
             expected,
             string.Join(
                 ", ",
-                Address.In(key, text).Select(address => $"{address}{(address.IsDatabase ? " database" : "")}")
+                ServerAddress
+                    .In(key, text, key == "host" ? "DB_HOST" : "")
+                    .Select(address => $"{address}{(address.IsDatabase ? " database" : "")}")
             )
         );
 }

@@ -17,14 +17,14 @@ public sealed class ServerTextTests
     [InlineData("key: Invalid value: \"a\\\"b\": too short", "key: Invalid value: …: too short")]
     [InlineData("cannot reach mysql://app:hunter2@db", "cannot reach mysql://app:REDACTED-BY-DR@db")]
     [InlineData(
-        "denied the request: hunter2 is weak, and so is s3cret in web",
+        "denied the request: hunter2 is weak, and so is s3c{ret in web",
         "denied the request: … is weak, and so is … in web"
     )]
     [InlineData("Access denied (using password: YES)", "Access denied (using password: YES)")]
     [InlineData("/etc/passwd: Permission denied", "/etc/passwd: Permission denied")]
     public void Values_are_removed_and_the_reason_stays(string text, string expected)
     {
-        var sent = JsonNode.Parse("""{"name": "web", "env": [{"name": "X", "value": "s3cret"}]}""");
+        var sent = JsonNode.Parse("""{"name": "web", "env": [{"name": "X", "value": "s3c{ret"}]}""");
         var existing = JsonNode.Parse("""{"data": {"x": "aHVudGVyMg=="}}""");
         Assert.Equal(
             expected,

@@ -10,13 +10,15 @@ using Dr.Sources.MySql.Schemas;
 namespace Dr.Sources.MySql.Recovery.Loading;
 
 /// <summary>Dumps the tables of a schema that is about to be dropped. It needs no privilege outside that schema.</summary>
-internal sealed class ReplacedSchema(TargetServer server, ReplacedData replaced)
+internal sealed class ReplacedSchema(TargetServer server, ReplacedData replaced, TimeProvider clock)
 {
     private const string Listing = """
-        SELECT TABLE_NAME, ENGINE
+        SELECT TABLE_NAME, ENGINE, TABLE_TYPE
         FROM information_schema.TABLES
         WHERE TABLE_TYPE IN ('BASE TABLE', 'SYSTEM VERSIONED') AND TABLE_SCHEMA = DATABASE()
         """;
+
+    private static readonly TimeSpan s_quiet = TimeSpan.FromSeconds(1);
 
     private readonly List<Finding> _unread = [];
 
@@ -34,16 +36,63 @@ internal sealed class ReplacedSchema(TargetServer server, ReplacedData replaced)
             cancellationToken
         );
         var columns = await TableColumns.ReadAsync(session, schema, cancellationToken);
-        var tables = (await session.RowsAsync(Listing, $"list the tables of {schema}", cancellationToken))
+        var listed = await session.RowsAsync(Listing, $"list the tables of {schema}", cancellationToken);
+        foreach (var row in listed.Where(row => row["TABLE_TYPE"] == "SYSTEM VERSIONED"))
+        {
+            await RefuseHistoryAsync(session, Sql.Name(schema, row.Text("TABLE_NAME")), cancellationToken);
+        }
+
+        var tables = listed
             .Where(row => !TableModel.Elsewhere.Contains(row["ENGINE"], StringComparer.OrdinalIgnoreCase))
             .Select(row => new RowQuery(schema, row.Text("TABLE_NAME"), [.. columns[row.Text("TABLE_NAME")]]));
+        var dumped = await DumpAllAsync(tables, $"{schema}.{attempt}", cancellationToken);
+
+        // No lock can be held until the DROP DATABASE, so a client that still writes has to be noticed.
+        await Task.Delay(s_quiet, clock, cancellationToken);
+        foreach (var (table, digest) in dumped)
+        {
+            if (await TableDigests.ComputeAsync(session, table, cancellationToken) != digest)
+            {
+                throw new DrException(
+                    ErrorCode.Failed,
+                    $"will not drop {schema}: {table.Table} is still being changed, and those changes would be lost",
+                    "stop the clients and events that write to it"
+                );
+            }
+        }
+    }
+
+    private static async Task RefuseHistoryAsync(
+        MySqlSession session,
+        string table,
+        CancellationToken cancellationToken
+    )
+    {
+        var query = $"SELECT (SELECT COUNT(*) FROM {table} FOR SYSTEM_TIME ALL) - (SELECT COUNT(*) FROM {table})";
+        if (await session.ValueAsync(query, $"read the history of {table}", cancellationToken) != "0")
+        {
+            throw new DrException(
+                ErrorCode.Failed,
+                $"will not drop {table}: it has the history of its rows, which no point holds",
+                "save it with `mariadb-dump --dump-history` if you need it, then drop that table"
+            );
+        }
+    }
+
+    private async Task<Dictionary<RowQuery, TableDigest>> DumpAllAsync(
+        IEnumerable<RowQuery> tables,
+        string folder,
+        CancellationToken cancellationToken
+    )
+    {
+        var dumped = new Dictionary<RowQuery, TableDigest>();
         foreach (var table in tables)
         {
             try
             {
                 await replaced.KeepAsync(
-                    [$"{schema}.{attempt}", $"{table.TableName}.sql"],
-                    output => DumpAsync(table, output, cancellationToken)
+                    [folder, $"{table.TableName}.sql"],
+                    async output => dumped[table] = await DumpAsync(table, output, cancellationToken)
                 );
             }
             // A damaged table is a reason to restore.
@@ -53,7 +102,7 @@ internal sealed class ReplacedSchema(TargetServer server, ReplacedData replaced)
                     new(
                         Severity.Warning,
                         Codes.Mysql.OldTableKept,
-                        $"{schema}.{table.TableName}",
+                        $"{table.Schema}.{table.TableName}",
                         $"was replaced, and is NOT kept: {exception.Message}",
                         "its changes after the restored state are lost"
                     )
@@ -62,10 +111,12 @@ internal sealed class ReplacedSchema(TargetServer server, ReplacedData replaced)
             catch (DatabaseException exception)
             {
                 throw exception.WithHint(
-                    $"{exception.Hint}; nothing of {schema} was dropped. To restore without keeping {table.TableName}, drop that table"
+                    $"{exception.Hint}; nothing of {table.Schema} was dropped. To restore without keeping {table.TableName}, drop that table"
                 );
             }
         }
+
+        return dumped;
     }
 
     // The errors of MySQL and MariaDB for a table whose files are missing or corrupt.
@@ -88,7 +139,7 @@ internal sealed class ReplacedSchema(TargetServer server, ReplacedData replaced)
                 or 1932;
 
     // Each table has its own session, because an error amid the rows leaves a session unusable.
-    private async Task DumpAsync(RowQuery table, Stream output, CancellationToken cancellationToken)
+    private async Task<TableDigest> DumpAsync(RowQuery table, Stream output, CancellationToken cancellationToken)
     {
         await using var session = await server.OpenAsync(cancellationToken);
         var create = await session.FirstAsync(
@@ -98,18 +149,20 @@ internal sealed class ReplacedSchema(TargetServer server, ReplacedData replaced)
         );
         var head = $"{SessionHeader.Settings("utf8mb4")}{create!.Values[1]};\n{SessionHeader.Settings("binary")}";
         await output.WriteAsync(Encoding.UTF8.GetBytes(head), cancellationToken);
-        await DedicatedThread.RunAsync(() =>
+        return await DedicatedThread.RunAsync(() =>
         {
             using var rows = new RowStream(session, table, cancellationToken);
             var inserts = new InsertWriter(table.TableName, table.Columns, output);
             var row = new RowBuffer();
+            var digester = new RowDigester();
             while (rows.Read(row))
             {
+                digester.Add(row);
                 inserts.Add(row);
             }
 
             inserts.End();
-            return true;
+            return digester.SoFar;
         });
     }
 }

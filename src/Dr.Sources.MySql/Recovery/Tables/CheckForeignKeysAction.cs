@@ -12,7 +12,7 @@ namespace Dr.Sources.MySql.Recovery.Tables;
 /// <summary>
 /// Reports rows without a parent, in the restored tables and in the tables of any schema that refer to them. If all is well, it drops the old tables whose rows are stored.
 /// </summary>
-internal sealed class CheckForeignKeysAction(TargetServer server, StoredTables store) : IStepAction
+internal sealed class CheckForeignKeysAction(TargetServer server, PointScripts scripts) : IStepAction
 {
     public string Name => TablePlanner.CheckKeys;
 
@@ -50,7 +50,7 @@ internal sealed class CheckForeignKeysAction(TargetServer server, StoredTables s
         {
             var old = new OldTables(session, relations);
             findings.AddRange(await old.VerifyAsync(cancellationToken));
-            findings.AddRange(await old.DropAsync(isVerified: findings.Count == 0, store, cancellationToken));
+            findings.AddRange(await old.DropAsync(isVerified: findings.Count == 0, scripts, cancellationToken));
         }
 
         var seen = context.Facts<MySqlObservation>(TablePlanner.Swap) with { ForeignKeys = keys, Orphans = orphans };

@@ -1,6 +1,7 @@
 using Dr.Findings;
 using Dr.Sources.MySql.Client;
 using Dr.Sources.MySql.Planning;
+using Dr.Sources.MySql.Rows;
 using Dr.Sources.MySql.Schemas;
 using MySqlConnector;
 
@@ -60,7 +61,11 @@ internal sealed class OldTables(MySqlSession session, TableRelations relations)
     }
 
     /// <returns>A finding for each that is kept.</returns>
-    public async Task<List<Finding>> DropAsync(bool isVerified, StoredTables store, CancellationToken cancellationToken)
+    public async Task<List<Finding>> DropAsync(
+        bool isVerified,
+        PointScripts scripts,
+        CancellationToken cancellationToken
+    )
     {
         var replaced = await relations
             .Tables.ToAsyncEnumerable()
@@ -71,21 +76,21 @@ internal sealed class OldTables(MySqlSession session, TableRelations relations)
             return replaced.ConvertAll(table => Kept(Severity.Warning, table, "the result needs attention"));
         }
 
-        var stored = await store.FindAsync(session, replaced, cancellationToken);
         var findings = new List<Finding>();
-        foreach (var table in replaced)
+        foreach (var copy in await TableCopy.ReadAsync(scripts, replaced, cancellationToken))
         {
+            var table = copy.Plan;
             if (relations.Versioned.Contains(table))
             {
                 findings.Add(Kept(Severity.Warning, table, "it has the history of its rows, which no point holds"));
             }
-            else if (!stored.Contains(table) && await IsReferredToAsync(table, cancellationToken))
+            else if (!await IsStoredAsync(copy, cancellationToken))
             {
-                findings.Add(Kept(Severity.Warning, table, "a table that this account cannot see still refers to it"));
-            }
-            else if (!stored.Contains(table))
-            {
-                findings.Add(Kept(Severity.Notice, table, "the store may not have its last changes"));
+                findings.Add(
+                    await IsReferredToAsync(table, cancellationToken)
+                        ? Kept(Severity.Warning, table, "a table that this account cannot see still refers to it")
+                        : Kept(Severity.Notice, table, "the store may not have all of them")
+                );
             }
             else if (await DropAsync(table, cancellationToken) is { } refusal)
             {
@@ -104,6 +109,26 @@ internal sealed class OldTables(MySqlSession session, TableRelations relations)
             $"its replaced rows are kept in {table.Target}.{table.Old}, because {why}",
             "drop that table when you no longer need it"
         );
+
+    // Stored changes are no evidence: a session can write rows that the binary log lacks.
+    private async Task<bool> IsStoredAsync(TableCopy copy, CancellationToken cancellationToken)
+    {
+        var table = copy.Plan;
+        try
+        {
+            var columns = (await TableColumns.ReadAsync(session, table.Target, cancellationToken))[table.Old];
+            var digest = await TableDigests.ComputeAsync(
+                session,
+                new(table.Target, table.Old, [.. columns]),
+                cancellationToken
+            );
+            return digest.Rows == 0 || digest == copy.Facts.Content;
+        }
+        catch (DatabaseException exception) when (!exception.IsLost)
+        {
+            return false;
+        }
+    }
 
     // With checks, the server refuses if a table that this account cannot see still refers to it.
     private async Task<string?> DropAsync(TablePlan table, CancellationToken cancellationToken)

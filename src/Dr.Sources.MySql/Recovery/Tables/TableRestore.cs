@@ -104,7 +104,7 @@ internal sealed class TableRestore(MySqlInventory inventory, RestoreSource.FromP
         [
             new StageTablesAction(_server, _scripts),
             new SwapTablesAction(_server, _scripts, clock),
-            new CheckForeignKeysAction(_server, new(source, clock)),
+            new CheckForeignKeysAction(_server, _scripts),
         ];
 
     /// <summary>Whether a table or view of that name exists.</summary>
