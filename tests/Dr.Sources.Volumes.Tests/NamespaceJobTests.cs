@@ -19,6 +19,30 @@ public sealed class NamespaceJobTests(SharedApiServer servers)
     private static CancellationToken Cancellation => VolumeFixture.Cancellation;
 
     [Fact]
+    public async Task After_init_with_a_kit_the_service_does_not_wait_for_the_night()
+    {
+        using var fixture = await VolumeFixture.StartAsync(servers);
+        await fixture.AddAsync("data");
+        await fixture.BackUpAsync();
+        await fixture.RunAsync(0, "dr-service kit");
+        await fixture.ShellAsync("echo rebuilt >data/text");
+        Configure(fixture, "prune: never");
+        await fixture.RunAsync(0, "dr-service init --kit rescue-kit.tar");
+
+        await using var service = await StartAsync(fixture);
+        await UntilAsync(
+            "a second point is proven",
+            async () => (await fixture.StatesAsync()).Split(' ') is ["proven", _, ..]
+        );
+        await service.StopAsync(Cancellation);
+
+        Assert.Equal(
+            "rebuilt\n",
+            (await fixture.RunAsync(0, $"dr-restore get latest volumes:{fixture.Space}/data/text")).Out
+        );
+    }
+
+    [Fact]
     public async Task A_hung_namespace_delays_no_point_proof_or_prune_raises_no_alert_and_continues_after_a_restart()
     {
         using var restic = new WatchedRestic();

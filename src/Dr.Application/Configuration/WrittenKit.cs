@@ -22,6 +22,9 @@ public sealed record WrittenKit(
     private const UnixFileMode Readable =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
+    /// <summary>When <c>init --kit</c> last ran here. Earlier backups may be of a lost cluster, so one is due from this time.</summary>
+    public DateTimeOffset? ContinuedAt { get; init; }
+
     /// <summary>The locations of the stores. That of a bucket with a private CA includes the CA, which the kit has too.</summary>
     /// <exception cref="IOException">A CA cannot be read.</exception>
     public static IReadOnlyList<string> StoresOf(DrConfiguration configuration) =>

@@ -103,7 +103,8 @@ internal sealed class BackupJob(
         DateTimeOffset?[] times = isFollowUp
             ? [ofLast, ClusterTimes.Of(cluster).Backup?.Last(now)]
             : [ofLast, dueAt, last?.State == PointState.Suspect ? last.Point.CompletedAt : null];
-        return times.Max() ?? dueAt;
+        var continued = WrittenKit.Find(configuration)?.ContinuedAt;
+        return times.Append(continued <= now ? continued : null).Max() ?? dueAt;
     }
 
     // A failed listing must not prevent a backup.

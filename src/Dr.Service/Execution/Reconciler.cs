@@ -140,6 +140,15 @@ internal sealed class Reconciler(
     {
         var times = ClusterTimes.Of(cluster);
         var (lastBackup, lastProof) = (times.Backup?.Last(seen.At), times.Proof?.Last(seen.At));
+        if (
+            WrittenKit.Find(configuration)?.ContinuedAt is { } continued
+            && continued > lastBackup
+            && continued <= seen.At
+        )
+        {
+            lastBackup = continued;
+        }
+
         var due = DueJob.Of(seen.Listing, cluster.Schedule, lastBackup, lastProof, seen.At);
         if (due.Backup is { } backup && abilities.Has(cluster, JobKind.Backup))
         {

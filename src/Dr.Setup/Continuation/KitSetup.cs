@@ -214,7 +214,10 @@ public sealed class KitSetup(
 
         var configuration = Parse(yaml);
         _folder.Write(Path.GetFileName(request.File), yaml.Text, isPublic: true);
-        var unrecorded = new RescueKitWriter(configuration, environment).Write(NewKit, identities);
+        var unrecorded = new RescueKitWriter(configuration, environment)
+        {
+            ContinuedAt = environment.Clock.GetUtcNow(),
+        }.Write(NewKit, identities);
         _notes.AddRange(unrecorded is null ? [] : [unrecorded]);
         _notes.AddRange(_folder.Replaced is null ? [] : [$"The files that were replaced are in {_folder.Replaced}."]);
         return configuration;

@@ -15,6 +15,9 @@ public sealed class RescueKitWriter(DrConfiguration configuration, ProgramEnviro
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
+    /// <inheritdoc cref="WrittenKit.ContinuedAt"/>
+    public DateTimeOffset? ContinuedAt { get; init; } = WrittenKit.Find(configuration)?.ContinuedAt;
+
     /// <summary>Replaces the file atomically.</summary>
     /// <returns>A warning if the kit was written, but could not be recorded; otherwise null.</returns>
     /// <exception cref="DrException">The identities do not open everything, or the file cannot be written.</exception>
@@ -65,7 +68,10 @@ public sealed class RescueKitWriter(DrConfiguration configuration, ProgramEnviro
                 held,
                 [.. trusted.Select(key => key.Id)],
                 WrittenKit.StoresOf(configuration)
-            ).TrySave(configuration);
+            )
+            {
+                ContinuedAt = ContinuedAt,
+            }.TrySave(configuration);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

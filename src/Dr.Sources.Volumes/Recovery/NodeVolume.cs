@@ -1,6 +1,5 @@
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
-using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;
