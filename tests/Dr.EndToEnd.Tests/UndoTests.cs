@@ -251,7 +251,7 @@ public sealed class UndoTests : IAsyncLifetime
         await KubectlAsync("delete pvc/data");
         var reason =
             $"{report.Json["rows"]!.AsArray().Single(row => $"{row!["name"]}" == "PersistentVolumeClaim/shop/data")!["reason"]}";
-        (await RunAsync($"{reason.Split('`')[1]["dr-restore ".Length..]} --yes")).AssertExitCode(0);
+        (await RunAsync($"{reason.Split('`')[^2]["dr-restore ".Length..]} --yes")).AssertExitCode(0);
         Assert.Equal("with-data", await KubectlAsync("get pvc/data -o jsonpath={.spec.volumeName}"));
     }
 

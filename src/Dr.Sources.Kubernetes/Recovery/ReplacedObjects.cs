@@ -11,7 +11,7 @@ namespace Dr.Sources.Kubernetes.Recovery;
 internal sealed class ReplacedObjects(ReplacedData files)
 {
     public IEnumerable<Finding> Findings =>
-        files.Report(Codes.Objects.ChangesDiscarded, "the replaced versions of objects");
+        files.Report(Codes.Objects.OldVersionsKept, "the replaced versions of objects");
 
     /// <exception cref="DrException">It cannot be kept.</exception>
     public Task KeepAsync(ObjectName name, JsonObject live)
