@@ -14,7 +14,11 @@ public sealed partial class InitTests : IDisposable
 {
     private readonly ProgramFixture _fixture = new("service-init") { Clock = TimeProvider.System };
 
-    public InitTests() => File.Delete(_fixture.PathOf("dr.yaml"));
+    public InitTests()
+    {
+        File.Delete(_fixture.PathOf("dr.yaml"));
+        _fixture.Variables["XDG_STATE_HOME"] = _fixture.PathOf("state");
+    }
 
     [Fact]
     public async Task From_an_empty_folder_each_message_gives_the_next_step_until_a_backup_can_be_taken()
