@@ -172,6 +172,11 @@ public sealed class PackagedRecoveryTests : IAsyncDisposable
             "8",
             $"dr-restore status --json >status.json; code=$?; cat status.json; [ $code = 0 ] && ! grep -q 'newestProven.*{before}' status.json"
         );
+        await _site.EventuallyAsync(
+            "ssh",
+            "8",
+            $"! grep 'isPending.: *true' $(ls {Points}/*/manifest.json | tail -n 1)"
+        );
         var old = await SnapshotsAsync(before);
         var now = await SnapshotsAsync(await reader.RunAsync($"ls {Points} | tail -n 1"));
         Assert.Equal(old.Keys.Order(), now.Keys.Order());

@@ -3,7 +3,12 @@ namespace Dr.Application.Configuration;
 /// <summary>Where runs keep their journals unless dr.yaml says otherwise.</summary>
 public static class StateFolder
 {
-    private const string SystemWide = "/var/lib/dr";
+    public const string SystemWide = "/var/lib/dr";
+
+    /// <summary>The default of the packaged service, whose home is <see cref="SystemWide"/>.</summary>
+    public const string OfService = $"{SystemWide}/{InHome}";
+
+    private const string InHome = ".local/state/dr";
 
     public static string Default(Func<string, string?> variable)
     {
@@ -14,6 +19,6 @@ public static class StateFolder
 
         return Environment.IsPrivilegedProcess || variable("HOME") is not { } home
             ? SystemWide
-            : Path.Combine(home, ".local/state/dr");
+            : Path.Combine(home, InHome);
     }
 }

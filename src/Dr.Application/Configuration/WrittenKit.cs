@@ -18,6 +18,8 @@ public sealed record WrittenKit(
     IReadOnlyList<string> Stores
 )
 {
+    private const string FileName = "kit.json";
+
     // The kit is usually written by root, and the service has an account of its own.
     private const UnixFileMode Readable =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
@@ -40,8 +42,10 @@ public sealed record WrittenKit(
     {
         try
         {
-            return configuration.Kit is null && File.Exists(FileOf(configuration))
-                ? JsonSerializer.Deserialize<WrittenKit>(File.ReadAllBytes(FileOf(configuration)), DrJson.Options)
+            // Earlier releases keep the record of the packaged service in its own directory.
+            var file = Array.Find([FileOf(configuration), Path.Combine(configuration.State, FileName)], File.Exists);
+            return configuration.Kit is null && file is not null
+                ? JsonSerializer.Deserialize<WrittenKit>(File.ReadAllBytes(file), DrJson.Options)
                 : null;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or JsonException)
@@ -106,7 +110,12 @@ public sealed record WrittenKit(
         }
     }
 
-    private static string FileOf(DrConfiguration configuration) => Path.Combine(configuration.State, "kit.json");
+    // The packaged service must see what root has recorded.
+    private static string FileOf(DrConfiguration configuration) =>
+        Path.Combine(
+            configuration.State == StateFolder.OfService ? StateFolder.SystemWide : configuration.State,
+            FileName
+        );
 
     private List<string> FindLacking(
         DrConfiguration configuration,
