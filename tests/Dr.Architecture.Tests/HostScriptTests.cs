@@ -10,6 +10,8 @@ public sealed partial class HostScriptTests
 
     private const string OfKubeadmShell = "phase quiet";
 
+    private const string OfDetachedServices = "alive";
+
     private const string OfNodeRestic = "lower stock";
 
     private const string OfMySqlLogin = "sql";
@@ -28,30 +30,33 @@ public sealed partial class HostScriptTests
     private static readonly string[] s_optional =
     [
         // either one connects to other hosts; if both are missing, the ports between hosts are reported as not measured
-        "bash in LinkProbe",
+        "bash in probe-links.sh",
         "bash in SourceReach",
         // only on kubeadm machines. NodeSurvey checks for each before a restore changes anything
-        "ctr in NodeSurvey",
-        "ctr in ToolsAction",
-        "kubeadm in NodeSurvey",
-        "kubelet in NodeSurvey",
+        "ctr in survey-node.sh",
+        "ctr in extract-etcdutl.sh",
+        "kubeadm in survey-node.sh",
+        "kubelet in survey-node.sh",
         // only in a rehearsal of a kubeadm cluster, which is refused without them
         "bash in RehearsalFirewall",
-        "iptables in NodeSurvey",
+        "iptables in survey-node.sh",
         "iptables in RehearsalFirewall",
         // without it, a worker that sends no heartbeat is deleted, with a finding
         "bash in RemoveNodesAction",
         // without it, a kubelet is moved only from the addresses in the point
-        "bash in JoinNodeAction",
+        "bash in reconnect-kubelet.sh",
         // either names the pause image; a probe that cannot run is a finding
         "ctr in PodNetworkProbe",
         "kubeadm in PodNetworkProbe",
-        "nsenter in PodNetworkProbe",
+        "nsenter in probe-pod-network.sh",
         // used only if the inventory has containers, and checked beforehand; HostProbe works without it
         "docker in ContainerCollector",
         "docker in ContainerPreflight",
-        "docker in HostProbe",
+        "docker in inspect-host.sh",
         "docker in ServiceTool",
+        "docker in service-functions.sh",
+        "docker in start-containers.sh",
+        "docker in start-units.sh",
         // only for the hook of a volume, and only the one for the runtime of its pod; a missing one fails the hook
         "crictl in CopyScript",
         "ctr in CopyScript",
@@ -68,30 +73,29 @@ public sealed partial class HostScriptTests
         // only on Dr's own machine, after discovery has logged in with ssh
         "ssh in ServiceLogins",
         "ssh-keygen in PackagedService",
-        "nc in LinkProbe",
+        "nc in probe-links.sh",
         "nc in SourceReach",
         // only a faster alternative to sha256sum
         "openssl in SshHost",
         // identifies the program that listens on a port, and reports round-trip times
-        "ss in HostProbe",
+        "ss in inspect-host.sh",
         "ss in HostSurvey",
-        "ss in LinkProbe",
+        "ss in probe-links.sh",
     ];
 
     [Fact]
     public void A_program_that_a_host_may_lack_is_called_only_where_there_is_a_fallback() =>
         Assert.Equal(
             s_optional.Order(StringComparer.Ordinal),
-            Solution.SourceFiles("src").SelectMany(Calls).Distinct().Order(StringComparer.Ordinal)
+            SourceAndScriptFiles().SelectMany(Calls).Distinct().Order(StringComparer.Ordinal)
         );
 
     /// <summary>With the umask of a hardened host, a service could not enter the folder of its keys.</summary>
     [Fact]
     public void Every_mkdir_on_a_host_has_a_mode_or_a_umask()
     {
-        var scripts = Solution
-            .SourceFiles("src")
-            .SelectMany(file => Scripts(File.ReadAllText(file)))
+        var scripts = SourceAndScriptFiles()
+            .SelectMany(Scripts)
             .Where(script => script.Contains("mkdir", StringComparison.Ordinal))
             .ToList();
 
@@ -135,27 +139,52 @@ public sealed partial class HostScriptTests
 
     private static IEnumerable<string> Calls(string file)
     {
-        var source = File.ReadAllText(file);
+        var caller = IsScript(file) ? Path.GetFileName(file) : Path.GetFileNameWithoutExtension(file);
         string[] known =
         [
             .. OfShell.Split(' '),
             .. OfEveryHost.Split(' '),
             .. OfKubeadmShell.Split(' '),
             .. OfNodeRestic.Split(' '),
+            OfDetachedServices,
             OfMySqlLogin,
             OfSqliteScript,
             OfAwk,
             .. OfFileScan.Split(' '),
-            .. Function().Matches(source).Select(match => match.Groups[1].Value),
+            .. Functions(file),
         ];
-        return Scripts(source)
+        return Scripts(file)
             .SelectMany(script => Call().Matches(script))
             .Select(match => match.Groups[1].Value)
             .Except(known)
-            .Select(program => $"{program} in {Path.GetFileNameWithoutExtension(file)}");
+            .Select(program => $"{program} in {caller}");
     }
 
-    private static IEnumerable<string> Scripts(string source) =>
+    /// <summary>The shell functions that a C# file and the scripts that it reads define. They share them.</summary>
+    private static IEnumerable<string> Functions(string file)
+    {
+        var reads = ScriptRead.All.Where(read => read.SourceFile == file || read.ScriptFile == file);
+        var owners = reads.Select(read => read.SourceFile).ToList();
+        var scripts = ScriptRead.All.Where(read => owners.Contains(read.SourceFile)).Select(read => read.ScriptFile);
+        return owners
+            .Concat(scripts)
+            .Append(file)
+            .SelectMany(related => Function().Matches(File.ReadAllText(related)))
+            .Select(match => match.Groups[1].Value);
+    }
+
+    private static IEnumerable<string> SourceAndScriptFiles() =>
+        Solution.SourceFiles("src").Concat(Solution.ScriptFiles("src"));
+
+    private static bool IsScript(string file) => file.EndsWith(".sh", StringComparison.Ordinal);
+
+    private static IEnumerable<string> Scripts(string file)
+    {
+        var text = File.ReadAllText(file);
+        return IsScript(file) ? [Noise().Replace(text, "_")] : InlineScripts(text);
+    }
+
+    private static IEnumerable<string> InlineScripts(string source) =>
         source.Contains("HostCommand", StringComparison.Ordinal)
         || source.Contains("KubeadmShell", StringComparison.Ordinal)
         || source.Contains("NodeRestic", StringComparison.Ordinal)
@@ -180,7 +209,7 @@ public sealed partial class HostScriptTests
     )]
     private static partial Regex Noise();
 
-    [GeneratedRegex(@"\b([a-z]+)\(\)")]
+    [GeneratedRegex(@"\b([a-z][a-z_]*)\(\)")]
     private static partial Regex Function();
 
     /// <summary>The first word of a command, after shell keywords and wrapper programs.</summary>

@@ -43,9 +43,13 @@ internal static class Solution
 
     public static string Root { get; } = FindRoot();
 
-    public static IEnumerable<string> SourceFiles(params string[] folders) =>
+    public static IEnumerable<string> SourceFiles(params string[] folders) => Files("*.cs", folders);
+
+    public static IEnumerable<string> ScriptFiles(params string[] folders) => Files("*.sh", folders);
+
+    private static IEnumerable<string> Files(string pattern, string[] folders) =>
         folders.SelectMany(folder =>
-            Directory.EnumerateFiles(Path.Combine(Root, folder), "*.cs", SearchOption.AllDirectories)
+            Directory.EnumerateFiles(Path.Combine(Root, folder), pattern, SearchOption.AllDirectories)
         );
 
     private static string FindRoot([CallerFilePath] string file = "") =>

@@ -12,22 +12,6 @@ namespace Dr.Distributions.Recovery;
 /// <summary>Gives one machine its files, and moves aside what would keep it from joining the restored cluster. Starts nothing.</summary>
 internal sealed class PrepareAction(RebuildSession session) : IStepAction
 {
-    // A server refuses to start with certificates that are newer than its datastore, and would apply manifests from after the point. The
-    // content of a folder is moved, because it may be a mount point. Once that is complete, a second attempt uses other folders.
-    private const string ClearScript = """
-        set -e; server=$1; ending=before-$2; umask 077
-        systemctl disable -q "$3"
-        mkdir -p "$server"; exec 9<"$server"; flock 9
-        mark=$server/.moved-$2; [ ! -e "$mark" ] || ending=$ending-attempt-$$
-        for name in $([ ! -e "$server/db" ] || echo manifests) db tls cred token agent-token node-token; do
-          path=$server/$name
-          if [ -d "$path" ]; then
-            mkdir -p "$path.$ending"; find "$path/" -mindepth 1 -maxdepth 1 ! -name lost+found ! -name snapshots -exec mv -t "$path.$ending" {} +
-          elif [ -e "$path" ] || [ -L "$path" ]; then mv -T "$path" "$path.$ending"; fi
-        done
-        sync; : >"$mark"; sync
-        """;
-
     private const string DatabaseScript = """
         set -e; umask 077; mkdir -p "$2"
         cp "$1" "$2/.dr-new"; cmp "$1" "$2/.dr-new"; sync
@@ -35,6 +19,8 @@ internal sealed class PrepareAction(RebuildSession session) : IStepAction
         """;
 
     private const string ReloadScript = "systemctl daemon-reload";
+
+    private static readonly string s_clearScript = EmbeddedScript.Read(typeof(PrepareAction), "move-server-data.sh");
 
     public string Name => DistributionSteps.Prepare;
 
@@ -92,7 +78,7 @@ internal sealed class PrepareAction(RebuildSession session) : IStepAction
 
         await host.RequireAsync(
             "move the old data aside",
-            HostCommand.Syncing(ClearScript, folder, $"{plan.Run}", setup.Unit),
+            HostCommand.Syncing(s_clearScript, folder, $"{plan.Run}", setup.Unit),
             cancellationToken
         );
         if (session.Cluster.Datastore == Datastore.Sqlite)

@@ -5,26 +5,15 @@ public sealed class DetachedServices(IHost host, TimeProvider clock) : IHostServ
 {
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(10);
 
-    // alive FILE: sets p to the id when that very process still runs; field 22 of stat is its start, 3 its state (Z: ended, unreaped)
-    public const string Alive = """
-        born() { s=$(cat "/proc/$1/stat" 2>/dev/null) || return 1; s=${s##*) }; set -- $s; [ "$1" != Z ] || return 1; shift 19; echo "$1"; }
-        alive() { read -r p t 2>/dev/null <"$1" || return 1; [ -n "$t" ] && [ "$(born "$p")" = "$t" ]; }
+    private const string SignalScript = """alive "$1" || exit 17; kill -s "$2" "$pid" 2>/dev/null; exit 0""";
 
-        """;
+    /// <summary>Shell functions for the front of a script. <c>alive FILE</c> tests a process file, and sets <c>$pid</c>.</summary>
+    public static readonly string ProcessFunctions = EmbeddedScript.Read(
+        typeof(DetachedServices),
+        "process-functions.sh"
+    );
 
-    // The child writes its own process file before exec, so killing Dr cannot leave an untracked process.
-    private const string StartScript = """
-        file=$1; log=$2; dir=$3; shift 3; umask 077
-        mkdir -p "$dir" && cd "$dir" || exit 1
-        alive "$file" && exit 0
-        rm -f "$file"
-        [ -x "$(command -v "$ENTRY_PROGRAM")" ] || { echo "$ENTRY_PROGRAM is no program" >&2; exit 1; }
-        setsid /bin/sh -c 's=$(cat /proc/$$/stat); set -f; f=$1; shift; r=${s##*) }; i=3; for w in $r; do [ $i -eq 22 ] && b=$w; i=$((i+1)); done
-          echo "$$ $b" >"$f.new" && mv "$f.new" "$f" && unset ENTRY_PROGRAM && exec "$@"' sh "$file" "$@" >>"$log" 2>&1 </dev/null &
-        n=0; until [ -s "$file" ]; do n=$((n+1)); [ $n -lt 500 ] || { tail -n 1 "$log" >&2; exit 1; }; sleep 0.01; done
-        """;
-
-    private const string SignalScript = """alive "$1" || exit 17; kill -s "$2" "$p" 2>/dev/null; exit 0""";
+    private static readonly string s_startScript = EmbeddedScript.Read(typeof(DetachedServices), "start-detached.sh");
 
     public Task StartAsync(ServiceDefinition service, CancellationToken cancellationToken)
     {
@@ -32,7 +21,7 @@ public sealed class DetachedServices(IHost host, TimeProvider clock) : IHostServ
             .Environment.Append(new("ENTRY_PROGRAM", service.Arguments[0]))
             .Select(pair => $"{pair.Key}={pair.Value}");
         var shell = HostCommand.Shell(
-            Alive + StartScript,
+            ProcessFunctions + s_startScript,
             [service.ProcessFile, service.LogFile, service.Folder, .. service.Arguments]
         );
         return host.RequireAsync(
@@ -48,7 +37,7 @@ public sealed class DetachedServices(IHost host, TimeProvider clock) : IHostServ
     public async Task<ServiceState> StateAsync(ServiceDefinition service, CancellationToken cancellationToken)
     {
         var result = await host.RunAsync(
-            HostCommand.Shell(Alive + """alive "$1" """, service.ProcessFile),
+            HostCommand.Shell(ProcessFunctions + """alive "$1" """, service.ProcessFile),
             cancellationToken
         );
         return result.Succeeded ? ServiceState.Running : ServiceState.Stopped;
@@ -101,6 +90,9 @@ public sealed class DetachedServices(IHost host, TimeProvider clock) : IHostServ
         CancellationToken cancellationToken
     ) =>
         (
-            await host.RunAsync(HostCommand.Shell(Alive + SignalScript, service.ProcessFile, signal), cancellationToken)
+            await host.RunAsync(
+                HostCommand.Shell(ProcessFunctions + SignalScript, service.ProcessFile, signal),
+                cancellationToken
+            )
         ).Succeeded;
 }

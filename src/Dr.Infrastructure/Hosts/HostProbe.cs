@@ -7,14 +7,6 @@ namespace Dr.Infrastructure.Hosts;
 /// <summary>Inspects a host without changing anything.</summary>
 public sealed partial class HostProbe(IHost host)
 {
-    // Read the addresses from the kernel. The host may lack the usual tools, and a wrong machine would then go unnoticed.
-    private const string AddressScript = """
-        while read -r mark address scope rest; do
-          case "$mark $address $scope" in '|-- '*) own=$address ;; '/32 host LOCAL') echo "address $own" ;; esac
-        done </proc/net/fib_trie
-        sed 's/ .*//; s/..../&:/g; s/:$//; s/^/address /' /proc/net/if_inet6 2>/dev/null || :
-        """;
-
     /// <summary>
     /// A shell condition: Docker is stopped but its socket still listens, as after <c>systemctl stop docker</c>. Any request would start
     /// Docker, and with it all containers that have a restart policy.
@@ -22,34 +14,18 @@ public sealed partial class HostProbe(IHost host)
     public const string DockerSleeps =
         "{ systemctl is-active -q docker.socket && ! systemctl is-active -q docker.service; } 2>/dev/null";
 
-    private const string FreeSpaceScript = """
-        dir=$1; while [ ! -d "$dir" ]; do dir=$(dirname "$dir"); done
-        df -Pk "$dir" | { read -r head; read -r fs blocks used free rest; echo "free $free"; echo "filesystem $fs"; }
-        """;
-
-    // A hung Docker engine must not block Dr. timeout is part of coreutils.
-    private const string Script = $$"""
-        LC_ALL=C; export LC_ALL
-        echo "cores $(getconf _NPROCESSORS_ONLN)"
-        while read -r name size unit; do [ "$name" != MemTotal: ] || echo "memory $size"; done </proc/meminfo
-        {{FreeSpaceScript}}
-        echo "existing $dir"
-        df -Pi "$dir" | { read -r head; read -r fs inodes used free rest; [ "$inodes" = 0 ] || echo "inodes $free"; }
-        cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | while read -r n local remote state rest; do [ "$state" != 0A ] || echo "listen $local"; done
-        echo "kernel $(uname -r)"
-        [ ! -r /etc/os-release ] || ( . /etc/os-release; echo "os $PRETTY_NAME" )
-        systemctl --version 2>/dev/null | { read -r name version rest && echo "systemd $version"; }
-        {{AddressScript}}
-        for d in /var/lib/etcd /var/lib/etcd/default.etcd /var/etcd/data; do [ ! -d "$d/member" ] || echo "data $d"; done
-        if command -v ss >/dev/null 2>&1; then ss -lntup 2>/dev/null | sed 's/^/holder /'; fi
-        if command -v docker >/dev/null 2>&1; then { echo; {{DockerSleeps}} || timeout 10 docker info 2>/dev/null; } | sed 's/^/docker /'; fi
-        exit 0
-        """;
+    private static readonly string s_functions = EmbeddedScript.Read(typeof(HostProbe), "probe-functions.sh");
+    private static readonly string s_addressScript = s_functions + "print_addresses";
+    private static readonly string s_freeSpaceScript = s_functions + """print_free_space "$1" """;
+    private static readonly string s_inspectScript =
+        s_functions
+        + $"docker_sleeps() {{ {DockerSleeps}; }}\n"
+        + EmbeddedScript.Read(typeof(HostProbe), "inspect-host.sh");
 
     /// <param name="folder">Selects the file system for free space. It need not exist yet.</param>
     public async Task<HostFacts> InspectAsync(string folder, CancellationToken cancellationToken)
     {
-        var output = await host.RequireAsync("measure", HostCommand.Shell(Script, folder), cancellationToken);
+        var output = await host.RequireAsync("measure", HostCommand.Shell(s_inspectScript, folder), cancellationToken);
         var lines = Lines(output);
         var space = ParseFreeSpace(lines);
         return new HostFacts(
@@ -75,13 +51,13 @@ public sealed partial class HostProbe(IHost host)
     /// <param name="folder">It need not exist yet.</param>
     public async Task<HostFreeSpace> FreeSpaceAsync(string folder, CancellationToken cancellationToken) =>
         ParseFreeSpace(
-            Lines(await host.RequireAsync("measure", HostCommand.Shell(FreeSpaceScript, folder), cancellationToken))
+            Lines(await host.RequireAsync("measure", HostCommand.Shell(s_freeSpaceScript, folder), cancellationToken))
         );
 
     /// <summary>The machine's own addresses.</summary>
     public async Task<IReadOnlyList<IPAddress>> AddressesAsync(CancellationToken cancellationToken) =>
         Addresses(
-            Lines(await host.RequireAsync("ask for addresses", HostCommand.Shell(AddressScript), cancellationToken))
+            Lines(await host.RequireAsync("ask for addresses", HostCommand.Shell(s_addressScript), cancellationToken))
         );
 
     private static HostFreeSpace ParseFreeSpace(ILookup<string, string> lines) =>

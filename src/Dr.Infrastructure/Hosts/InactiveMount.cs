@@ -5,18 +5,7 @@ namespace Dr.Infrastructure.Hosts;
 /// <summary>Finds a disk that belongs at or above a path and is not mounted. Files written there are hidden once it is.</summary>
 public static class InactiveMount
 {
-    private const string Script = """
-        dir=$(readlink -m -- "$1") || exit 1
-        while [ "$dir" != / ]; do
-          if ! findmnt -ln -o TARGET | grep -qxF -- "$dir"; then
-            unit=$(systemd-escape -p --suffix=mount "$dir" 2>/dev/null)
-            if findmnt --fstab -ln -o TARGET 2>/dev/null | sed 's|/*$||' | grep -qxF -- "$dir" ||
-              { [ -n "$unit" ] && systemctl show -p FragmentPath "$unit" 2>/dev/null | grep -q =/; }
-            then printf '%s' "$dir"; exit 0; fi
-          fi
-          dir=$(dirname "$dir")
-        done
-        """;
+    private static readonly string s_script = EmbeddedScript.Read(typeof(InactiveMount), "find-inactive-mount.sh");
 
     /// <returns>The refusal of a restore into that directory; null if its disks are mounted.</returns>
     public static async Task<Finding?> CheckAsync(IHost host, string directory, CancellationToken cancellationToken) =>
@@ -33,7 +22,7 @@ public static class InactiveMount
     /// <param name="path">It need not exist.</param>
     /// <returns>The mount point from /etc/fstab or a mount unit; null if there is none.</returns>
     public static async Task<string?> FindAsync(IHost host, string path, CancellationToken cancellationToken) =>
-        await host.RequireAsync($"check the mounts of {path}", HostCommand.Shell(Script, path), cancellationToken)
+        await host.RequireAsync($"check the mounts of {path}", HostCommand.Shell(s_script, path), cancellationToken)
             is [_, ..] mount
             ? mount
             : null;

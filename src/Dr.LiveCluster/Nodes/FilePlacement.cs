@@ -8,23 +8,7 @@ namespace Dr.LiveCluster.Nodes;
 /// <summary>Writes files to their captured paths on the host of a step.</summary>
 public sealed class FilePlacement(HostSet hosts, StepContext context)
 {
-    // A file with other content is either left alone and printed, or kept beside the new one. The rename leaves no partial file.
-    private const string Script = """
-        set -e; folder=$1; shift
-        (umask 077; mkdir -p "$folder"); exec 9<"$folder"; flock 9
-        staged=$folder/files; rm -rf "$staged"; mkdir -m 700 "$staged"; trap 'rm -rf "$staged"' EXIT
-        base64 -d | tar -C "$staged" -xp
-        (cd "$staged"; find . -type f) | while IFS= read -r file; do
-          target=${file#.}
-          ! cmp -s "$staged/$file" "$target" || continue
-          [ ! -e "$target" ] || [ "$2" = replace ] || { printf '%s\n' "$target"; continue; }
-          (umask 022; mkdir -p "$(dirname "$target")")
-          [ ! -e "$target" ] || [ -e "$target.before-$1" ] || cp -p "$target" "$target.before-$1"
-          new=$(dirname "$target")/.dr-new
-          install -m "$(stat -c %a "$staged/$file")" "$staged/$file" "$new"
-          sync "$new"; mv -fT "$new" "$target"
-        done
-        """;
+    private static readonly string s_script = EmbeddedScript.Read(typeof(FilePlacement), "place-files.sh");
 
     /// <summary>Writes over existing files.</summary>
     public Task ReplaceAsync(IEnumerable<BundleFile> files, CancellationToken cancellationToken) =>
@@ -60,7 +44,7 @@ public sealed class FilePlacement(HostSet hosts, StepContext context)
         }
 
         var entry = context.Plan.Inventory.Host(context.Step.Host!);
-        var command = HostCommand.Syncing(Script, $"{entry.Directory}/.dr", $"{context.Plan.Run}", mode) with
+        var command = HostCommand.Syncing(s_script, $"{entry.Directory}/.dr", $"{context.Plan.Run}", mode) with
         {
             Input = Convert.ToBase64String(BundleArchive.Write(files)),
         };

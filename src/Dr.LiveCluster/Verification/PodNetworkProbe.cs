@@ -13,19 +13,7 @@ internal static class PodNetworkProbe
           grep -E '/[a-z-]*pause:[^@]*$' | head -n 1
         """;
 
-    // The cgroup of a container has the UID of its pod, with dashes or underscores. The mount is private to the command.
-    private const string Script = """
-        own=$(readlink /proc/self/ns/net); process=
-        for file in $(grep -ls -e "$1" -e "$(echo "$1" | tr - _)" /proc/[0-9]*/cgroup); do
-          [ "$(readlink "${file%/cgroup}/ns/net")" = "$own" ] || ! grep -qs nameserver "${file%/cgroup}/root/etc/resolv.conf" || process=${file%/cgroup}
-        done
-        [ -n "$process" ] || { echo "cannot find its process: a sandboxed runtime needs probeImage in the inventory" >&2; exit 1; }
-        copy=/run/dr-probe-$$; trap 'rm -f "$copy"' EXIT; cat "$process/root/etc/resolv.conf" >"$copy"
-        inside() { nsenter --net="$process/ns/net" "$@"; }
-        address=$(inside unshare --mount sh -c 'mount --bind "$0" /etc/resolv.conf && exec timeout 5 getent -s dns ahosts "$1."' "$copy" "$2" | head -n 1 | cut -d' ' -f1)
-        [ -n "$address" ] || { echo "cannot resolve $2" >&2; exit 1; }
-        inside timeout 3 bash -c ': </dev/tcp/$0/443' "$address" 2>/dev/null || { echo "cannot reach $2 at $address" >&2; exit 1; }
-        """;
+    private static readonly string s_script = EmbeddedScript.Read(typeof(PodNetworkProbe), "probe-pod-network.sh");
 
     /// <returns>Empty if the machine names none.</returns>
     public static async Task<string> FindImageAsync(IHost host, CancellationToken cancellationToken) =>
@@ -38,7 +26,7 @@ internal static class PodNetworkProbe
         string service,
         CancellationToken cancellationToken
     ) =>
-        await host.RunAsync(HostCommand.Shell(Script, podUid, service), cancellationToken)
+        await host.RunAsync(HostCommand.Shell(s_script, podUid, service), cancellationToken)
             is { Succeeded: false } result
             ? result.LastLine
             : null;

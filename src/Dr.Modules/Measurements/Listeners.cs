@@ -10,63 +10,6 @@ public sealed class Listeners(IHost host, string word)
 {
     private const int NotAble = 17;
 
-    // One socket per port, so that an unavailable port does not affect the others. Each TCP socket needs its own unit name: systemd 219 gives
-    // all instances of a template the same service, and closes all but one. All hosts connect at once, and without
-    // TriggerLimitIntervalSec=0 systemd permanently closes a socket that is triggered 200 times in two seconds.
-    private const string OpenScript = """
-        [ "$(id -u)" = 0 ] || { echo "listening takes root: log in as root, or set sudo" >&2; exit 17; }
-        [ -d /run/systemd/system ] || { echo "systemd does not run there" >&2; exit 17; }
-        set -e; umask 022; mkdir -p "$1"; printf '%s\n' "$2" >"$1/word"
-        cd /run/systemd/system
-        cat >dr-preflight-udp@.socket <<'END'
-        [Unit]
-        Description=Dr's preflight hears UDP port %i
-        DefaultDependencies=no
-        [Socket]
-        ListenDatagram=%i
-        BindIPv6Only=both
-        END
-        cat >dr-preflight-udp@.service <<END
-        [Unit]
-        Description=Dr's preflight hears
-        DefaultDependencies=no
-        [Service]
-        StandardInput=socket
-        StandardError=null
-        ExecStart=-/bin/sh -c 'exec cat >>$1/heard-%i'
-        END
-        folder=$1; shift 2; units=
-        for port in "$@"; do
-          units="$units dr-preflight-$port.socket"
-          case $port in udp@*) continue ;; esac
-          cat >"dr-preflight-$port.socket" <<END
-        [Unit]
-        Description=Dr's preflight answers on TCP port ${port#tcp-}
-        DefaultDependencies=no
-        [Socket]
-        ListenStream=${port#tcp-}
-        BindIPv6Only=both
-        Accept=yes
-        MaxConnections=4096
-        TriggerLimitIntervalSec=0
-        END
-          cat >"dr-preflight-$port@.service" <<END
-        [Unit]
-        Description=Dr's preflight answers
-        DefaultDependencies=no
-        [Service]
-        StandardInput=socket
-        StandardOutput=socket
-        StandardError=null
-        ExecStart=-/bin/cat $folder/word
-        END
-        done
-        systemctl daemon-reload
-        [ $# -gt 0 ] || exit 0
-        systemctl start $units >/dev/null 2>&1 || :
-        systemctl is-active $units | while read -r state; do [ "$state" != active ] || echo "$1"; shift; done
-        """;
-
     // A datagram is recorded shortly after it was sent.
     private const string HearScript = """
         [ "$(cat "$1/word" 2>/dev/null)" = "$2" ] || exit 17
@@ -79,6 +22,8 @@ public sealed class Listeners(IHost host, string word)
         for f in "$1"/heard-*; do [ ! -e "$f" ] || sort -u "$f" | sed "s/^/${f##*-} /"; done
         """;
 
+    private static readonly string s_openScript = EmbeddedScript.Read(typeof(Listeners), "open-listeners.sh");
+
     /// <summary>What our TCP listeners answer.</summary>
     public static string Word(string run, string host) => $"dr-preflight {run} {host}";
 
@@ -89,7 +34,7 @@ public sealed class Listeners(IHost host, string word)
         CancellationToken cancellationToken
     )
     {
-        var command = HostCommand.Shell(OpenScript, [PreflightTraces.Folder, word, .. ports.Select(Unit)]);
+        var command = HostCommand.Shell(s_openScript, [PreflightTraces.Folder, word, .. ports.Select(Unit)]);
         var opened = await host.RunAsync(command, cancellationToken);
         return opened.Succeeded
             ? ports

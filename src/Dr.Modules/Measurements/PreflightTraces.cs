@@ -13,31 +13,14 @@ public sealed class PreflightTraces(IHost host, bool isOwn)
 
     private const string Nothing = "-";
 
-    // systemd 219 treats a pattern without a unit type as a service pattern.
-    private const string SweepScript = """
-        if [ "$1" != - ] && [ "$(id -u)" = 0 ]; then
-          found=
-          for unit in /run/systemd/system/dr-preflight-*; do [ ! -e "$unit" ] || found=yes; done
-          if [ -n "$found" ]; then
-            systemctl stop 'dr-preflight-*.socket' 'dr-preflight-*.service' 2>/dev/null
-            systemctl reset-failed 'dr-preflight-*.socket' 'dr-preflight-*.service' 2>/dev/null
-            rm -f /run/systemd/system/dr-preflight-*
-            systemctl daemon-reload
-          fi
-          if [ -f "$1/scratch" ]; then
-            while IFS= read -r scratch; do case "$scratch" in */.dr-preflight-*) rm -rf -- "$scratch" ;; esac; done <"$1/scratch"
-          fi
-          rm -rf -- "$1"
-        fi
-        [ "$2" = - ] || rm -rf -- "$2"
-        """;
-
     // Record the folder in /run, so that the run after a killed one can remove it even if it uses other directories.
     private const string ScratchScript = """
         umask 077
         if [ "$1" != - ] && [ "$(id -u)" = 0 ]; then mkdir -p "$1" && printf '%s\n' "$2" >>"$1/scratch" || exit 1; fi
         rm -rf -- "$2"; mkdir -p -- "$2"
         """;
+
+    private static readonly string s_sweepScript = EmbeddedScript.Read(typeof(PreflightTraces), "sweep-preflight.sh");
 
     private string OwnFolder => isOwn ? Folder : Nothing;
 
@@ -50,7 +33,7 @@ public sealed class PreflightTraces(IHost host, bool isOwn)
     public Task SweepAsync(string? existing, CancellationToken cancellationToken) =>
         host.RequireAsync(
             "remove what a preflight left",
-            HostCommand.Shell(SweepScript, OwnFolder, existing is null ? Nothing : Scratch(existing)),
+            HostCommand.Shell(s_sweepScript, OwnFolder, existing is null ? Nothing : Scratch(existing)),
             cancellationToken
         );
 

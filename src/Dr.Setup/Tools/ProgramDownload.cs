@@ -9,22 +9,9 @@ namespace Dr.Setup.Tools;
 /// <summary>Copies the program of a running server from its machine. That works with every container runtime, and without one.</summary>
 internal static class ProgramDownload
 {
-    // Any pod may name its process etcd. Only the cluster's own are in the network of the host.
-    private const string FindScript = """
-        uname -m
-        own=$(readlink /proc/1/ns/net) name=$1; shift
-        for file in $(grep -lsx -e "$name" /proc/[0-9]*/comm); do
-          process=${file%/comm}
-          [ "$(readlink "$process/ns/net")" = "$own" ] && program=$(readlink "$process/exe") || continue
-          version=$(timeout 20 "$process/exe" --version 2>/dev/null | grep -oE '[0-9]+[.][0-9]+[.][0-9]+' | head -n 1)
-          for wanted in "$name" "$@"; do
-            if [ "$wanted" = "$name" ]; then path=$process/exe; else path=$process/root${program%/*}/$wanted; fi
-            [ ! -f "$path" ] || echo "$wanted ${version:--} $(sha256sum <"$path" | cut -c 1-64) $(stat -L -c %s "$path") $path"
-          done
-        done
-        """;
-
     private const string ReadScript = """gzip -1 <"$1" | base64 -w 0""";
+
+    private static readonly string s_findScript = EmbeddedScript.Read(typeof(ProgramDownload), "find-programs.sh");
 
     /// <param name="companions">Programs in the same directory, which are copied if they exist.</param>
     /// <returns>Each program, compressed with gzip. Empty if the server does not run there.</returns>
@@ -39,7 +26,7 @@ internal static class ProgramDownload
         var lines = (
             await host.RequireAsync(
                 $"find {server}",
-                HostCommand.Shell(FindScript, [server, .. companions]),
+                HostCommand.Shell(s_findScript, [server, .. companions]),
                 cancellationToken
             )
         ).Split('\n', StringSplitOptions.RemoveEmptyEntries);

@@ -25,36 +25,12 @@ internal sealed class JoinNodeAction(KubeadmSession session) : IStepAction
         [ "$1" = keep ] || grep -qs super-admin.conf {StaticPod.Folder}/* || rm -f /etc/kubernetes/super-admin.conf
         """;
 
-    // The ignored checks are about static pods, what an interrupted join leaves behind, and a tool that a join does not use.
-    // The preflight saw that the machine was free.
-    private const string JoinScript = """
-        [ ! -e /etc/kubernetes/kubelet.conf ] || exec systemctl start kubelet 9<&-
-        trap 'rm -f "$folder/join.yaml" "$folder/discovery.conf"' EXIT
-        (umask 077; cat >"$folder/join.yaml"; head -n 1 "$folder/join.yaml" >"$folder/discovery.conf"; sed -i 1d "$folder/join.yaml")
-        systemctl is-enabled -q kubelet || systemctl enable -q kubelet
-        checks=FileAvailable-$(printf %s "$1" | tr / -),FileAvailable--etc-kubernetes-bootstrap-kubelet.conf,Port-10250
-        quiet kubeadm join --config "$folder/join.yaml" --ignore-preflight-errors="$checks,DirAvailable--etc-kubernetes-manifests,FileExisting-crictl"
-        """;
+    private static readonly string s_reconnectScript = EmbeddedScript.Read(
+        typeof(JoinNodeAction),
+        "reconnect-kubelet.sh"
+    );
 
-    // Parameters: the run, the endpoint, and the servers that no longer exist. A kubelet that uses a local proxy keeps it.
-    // Any other server that does not answer is replaced too: an earlier restore of the same point may have set it.
-    // A kubelet registers its node only when it starts, and the snapshot may be older than the node.
-    private const string ReconnectScript = """
-        run=$1 endpoint=$2; shift 2
-        for file in /etc/kubernetes/kubelet.conf /etc/kubernetes/admin.conf /etc/kubernetes/super-admin.conf; do
-          server=$(sed -n 's#^ *server: *https://##p' "$file" 2>/dev/null) || continue
-          silent=
-          case $server in "$endpoint" | 127.* | localhost:* | "[::1]":*) ;; *)
-            ! command -v bash >/dev/null || timeout 5 bash -c ': </dev/tcp/$0/$1' "$(echo "${server%:*}" | tr -d '[]')" "${server##*:}" 2>/dev/null || silent=$server ;;
-          esac
-          for old in "$@" $silent; do
-            [ "$server" = "$old" ] || [ "${server%:*}" = "$old" ] || continue
-            [ -e "$file.before-$run" ] || cp -p "$file" "$file.before-$run"
-            sed -i "s#server: .*#server: https://$endpoint#" "$file"; sync "$file"
-          done
-        done
-        systemctl restart kubelet 9<&-
-        """;
+    private static readonly string s_joinScript = EmbeddedScript.Read(typeof(JoinNodeAction), "join-worker.sh");
 
     private static readonly TimeSpan s_bootstrapLifetime = TimeSpan.FromMinutes(30);
 
@@ -114,7 +90,7 @@ internal sealed class JoinNodeAction(KubeadmSession session) : IStepAction
                     "restart the kubelet",
                     KubeadmShell.Script(
                         KubeadmSession.FolderOn(entry),
-                        ReconnectScript,
+                        s_reconnectScript,
                         [$"{context.Plan.Run}", $"{session.Endpoint}", .. old]
                     ),
                     cancellationToken
@@ -242,7 +218,7 @@ internal sealed class JoinNodeAction(KubeadmSession session) : IStepAction
             $"O={BootstrapGroup}, CN=dr-join",
             s_bootstrapLifetime
         );
-        var command = KubeadmShell.Script(KubeadmSession.FolderOn(entry), JoinScript, node.AuthorityPath) with
+        var command = KubeadmShell.Script(KubeadmSession.FolderOn(entry), s_joinScript, node.AuthorityPath) with
         {
             Input = node.ForJoin(session.Endpoint, bootstrap, JoinedHosts.SocketOf(context, entry.Name)),
         };

@@ -16,21 +16,15 @@ internal static class KubeadmShell
         if [ -e "$folder/{JoinedMarker}" ]; then systemctl restart kubelet 9<&-; else phase kubelet-start; fi
         """;
 
-    // why the lock: a command of a killed run may still be running. `phase` runs one phase of `kubeadm init`, and prints its output only if it fails
-    private const string Prelude = $$"""
-        set -e; folder=$1; shift
-        (umask 077; mkdir -p "$folder"); exec 9<"$folder"; flock 9
-        quiet() { output=$("$@" 2>&1 9<&-) || { printf '%s\n' "$output" >&2; exit 1; }; }
-        phase() { quiet kubeadm init phase "$@" --config "$folder/{{ConfigurationName}}"; }
-
-        """;
+    private static readonly string s_prelude =
+        $"configuration_name={ConfigurationName}\n" + EmbeddedScript.Read(typeof(KubeadmShell), "kubeadm-prelude.sh");
 
     // why: kubeadm itself waits up to five minutes for a join
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(12);
 
     /// <param name="folder">Dr's folder on the host; the script has it as <c>$folder</c>.</param>
     public static HostCommand Script(string folder, string script, params IReadOnlyList<string> parameters) =>
-        HostCommand.Shell(Prelude + script, [folder, .. parameters]) with
+        HostCommand.Shell(s_prelude + script, [folder, .. parameters]) with
         {
             Timeout = s_timeout,
         };

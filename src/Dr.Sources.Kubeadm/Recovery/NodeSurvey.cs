@@ -24,18 +24,7 @@ internal sealed record NodeSurvey(
     IReadOnlyList<string> EndpointAddresses
 )
 {
-    private const string Script = """
-        echo "$(kubeadm version -o short 2>/dev/null)"
-        echo "$(kubelet --version 2>/dev/null)"
-        echo "$(for socket in "$4" /run/containerd/containerd.sock /run/crio/crio.sock /run/cri-dockerd.sock; do [ ! -S "$socket" ] || echo "$socket"; done | head -n 1)"
-        echo "$([ -z "$2" ] || ctr -n k8s.io images ls -q 2>/dev/null | grep -xF -- "$2")"
-        echo "$(sed -n 2p /proc/swaps 2>/dev/null)"
-        echo "$(ls /etc/kubernetes/kubelet.conf 2>/dev/null)"
-        echo $([ -z "$1" ] || getent ahosts "$1" | cut -d' ' -f1 | sort -u)
-        echo "$(iptables -w -t mangle -S POSTROUTING 2>/dev/null | head -n 1)"
-        echo "$(ls /etc/systemd/system/dr-rehearsal.service 2>/dev/null)"
-        cat "$3" 2>/dev/null || cat /etc/kubernetes/pki/ca.crt 2>/dev/null || :
-        """;
+    private static readonly string s_script = EmbeddedScript.Read(typeof(NodeSurvey), "survey-node.sh");
 
     /// <param name="session">Null if no point was named.</param>
     public static async Task<NodeSurvey> TakeAsync(
@@ -47,7 +36,7 @@ internal sealed record NodeSurvey(
         var node = session?.Configuration.NodeOf(session.Inventory.Host(host.Name));
         var (files, endpoint) = (node?.ControlPlane, session?.Endpoint);
         var command = HostCommand.Shell(
-            Script,
+            s_script,
             endpoint is { IsAddress: false } ? endpoint.Host : "",
             files is { HasStackedEtcd: true } ? files.Component(StaticPod.Etcd).Image : "",
             files?.Certificate("ca.crt").Path ?? "",

@@ -20,33 +20,12 @@ internal sealed class StaticPodMember(IHost host) : IHostServices
         phase etcd local
         """;
 
-    // Containers outlive the kubelet, so their processes are killed. Only those in the host's network belong to the control plane.
-    private const string StopScript = $$"""
-        cd {{StaticPod.Folder}} 2>/dev/null || exit 0
-        manifests=$(ls etcd.yaml kube-apiserver.yaml kube-controller-manager.yaml kube-scheduler.yaml 2>/dev/null || :)
-        [ -n "$manifests" ] || [ -d "$folder/{{StoppedManifests}}" ] || exit 0
-        systemctl stop kubelet
-        (umask 077; mkdir -p "$folder/{{StoppedManifests}}")
-        [ -z "$manifests" ] || mv --backup=numbered $manifests "$folder/{{StoppedManifests}}"
-        own=$(readlink /proc/self/ns/net)
-        for attempt in $(seq 100); do
-          left=
-          for file in $(grep -lsxE 'etcd|kube-apiserver|kube-controller|kube-scheduler' /proc/[0-9]*/comm); do
-            process=${file%/comm}
-            [ "$(readlink "$process/ns/net")" = "$own" ] && grep -qs kubepods "$process/cgroup" || continue
-            kill -KILL "${process#/proc/}" 2>/dev/null || :
-            left=yes
-          done
-          [ -n "$left" ] || exit 0
-          sleep 0.3
-        done
-        echo "error: processes of the control plane are still running" >&2; exit 1
-        """;
-
     private const string LogScript = """
         log=$(ls -t /var/log/pods/kube-system_etcd-*/etcd/*.log 2>/dev/null | head -n 1)
         if [ -n "$log" ]; then tail -n "$1" "$log"; else journalctl --quiet --no-pager --output=cat --lines="$1" -u kubelet; fi
         """;
+
+    private static readonly string s_stopScript = EmbeddedScript.Read(typeof(StaticPodMember), "stop-control-plane.sh");
 
     private static readonly string[] s_fromPlan = ["initial-cluster", "initial-cluster-token", "quota-backend-bytes"];
 
@@ -87,7 +66,11 @@ internal sealed class StaticPodMember(IHost host) : IHostServices
 
     /// <param name="folder">Dr's folder on the host.</param>
     public Task StopAsync(string folder, CancellationToken cancellationToken) =>
-        host.RunKubeadmAsync("stop the control plane", KubeadmShell.Script(folder, StopScript), cancellationToken);
+        host.RunKubeadmAsync(
+            "stop the control plane",
+            KubeadmShell.Script(folder, s_stopScript, StaticPod.Folder, StoppedManifests),
+            cancellationToken
+        );
 
     public async Task<string> LogEndAsync(ServiceDefinition service, int lines, CancellationToken cancellationToken) =>
         (await host.RunAsync(HostCommand.Shell(LogScript, $"{lines}"), cancellationToken)).Output;

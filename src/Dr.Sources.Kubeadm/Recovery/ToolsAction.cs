@@ -9,17 +9,9 @@ namespace Dr.Sources.Kubeadm.Recovery;
 /// <summary>Installs the stock tool that restores the snapshot, and checks it before anything is stopped.</summary>
 internal sealed class ToolsAction(KubeadmSession session, string etcdVersion) : IStepAction
 {
-    // Kubernetes' images of etcd 3.5 have etcdctl only, which restores a snapshot the same way.
-    private const string ExtractScript = """
-        mount=$folder/image; (umask 077; mkdir -p "$mount")
-        unmount() { ctr -n k8s.io images unmount --rm "$mount" >/dev/null 2>&1 || :; rmdir "$mount" || :; }
-        trap unmount EXIT
-        mountpoint -q "$mount" || quiet ctr -n k8s.io images mount "$2" "$mount"
-        tool=$mount/usr/local/bin/etcdutl; [ -e "$tool" ] || tool=$mount/usr/local/bin/etcdctl
-        cp "$tool" "$1"
-        """;
-
     private const string HelpScript = """chmod 700 "$1" && ETCDCTL_API=3 "$1" snapshot restore --help""";
+
+    private static readonly string s_extractScript = EmbeddedScript.Read(typeof(ToolsAction), "extract-etcdutl.sh");
 
     public string Name => KubeadmSteps.Tools;
 
@@ -34,7 +26,7 @@ internal sealed class ToolsAction(KubeadmSession session, string etcdVersion) : 
         {
             await host.RunKubeadmAsync(
                 $"copy etcdutl out of {origin}",
-                KubeadmShell.Script(KubeadmSession.FolderOn(entry), ExtractScript, target, origin),
+                KubeadmShell.Script(KubeadmSession.FolderOn(entry), s_extractScript, target, origin),
                 cancellationToken
             );
         }

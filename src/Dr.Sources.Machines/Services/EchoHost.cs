@@ -22,28 +22,6 @@ internal sealed class EchoHost(IHost host, IReadOnlyList<int> ports, string word
     private const int NotAble = 17;
     private const string Folder = "/run/dr-echo";
 
-    // The headers are read line by line, so that the data after them is left for the frame reader.
-    private const string AnswerScript = """
-        LC_ALL=C; folder=$1; cr=$(printf '\r'); seen=; upgrade=
-        word=$(cat "$folder/word"); accept=$(cat "$folder/accept")
-        IFS= read -r request || exit 0
-        while IFS= read -r line; do
-          line=${line%"$cr"}
-          [ -n "$line" ] || break
-          seen="$seen
-        $line"
-          case "$line" in [Uu]pgrade:*[Ww]eb[Ss]ocket*) upgrade=yes ;; esac
-        done
-        if [ -n "$upgrade" ]; then
-          printf 'HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: %s\r\n\r\n' "$accept"
-          while text=$(head -c 22 | tail -c 16); [ ${#text} -eq 16 ]; do printf '\201\020%s' "$text"; done
-          exit 0
-        fi
-        body="dr-echo $word
-        ${request%"$cr"}$seen"
-        printf 'HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nContent-Length: %s\r\nConnection: close\r\n\r\n%s' "${#body}" "$body"
-        """;
-
     // Only root can have left anything. systemd 219 treats a pattern without a unit type as matching only services.
     private const string SweepScript = """
         [ "$(id -u)" = 0 ] || exit 0
@@ -53,49 +31,9 @@ internal sealed class EchoHost(IHost host, IReadOnlyList<int> ports, string word
         systemctl daemon-reload
         """;
 
-    private const string OpenScript = """
-        [ "$(id -u)" = 0 ] || { echo "listening takes root: log in as root, or set sudo" >&2; exit 17; }
-        [ -d /run/systemd/system ] || { echo "systemd does not run there" >&2; exit 17; }
-        set -e; umask 022; mkdir -p "$1"; cat >"$1/answer"; printf '%s\n' "$2" >"$1/word"; printf '%s\n' "$3" >"$1/accept"
-        cd /run/systemd/system
-        cat >dr-echo-life.service <<END
-        [Unit]
-        Description=Ends Dr's stand-ins, should nobody else do it
-        DefaultDependencies=no
-        [Service]
-        ExecStart=/bin/sleep $4
-        END
-        folder=$1; shift 4
-        for port in "$@"; do
-          cat >"dr-echo-$port.socket" <<END
-        [Unit]
-        Description=Dr stands in for a backend on TCP port $port
-        DefaultDependencies=no
-        BindsTo=dr-echo-life.service
-        After=dr-echo-life.service
-        [Socket]
-        ListenStream=$port
-        BindIPv6Only=both
-        Accept=yes
-        MaxConnections=256
-        TriggerLimitIntervalSec=0
-        END
-          cat >"dr-echo-$port@.service" <<END
-        [Unit]
-        Description=Dr answers for a backend
-        DefaultDependencies=no
-        CollectMode=inactive-or-failed
-        [Service]
-        StandardInput=socket
-        StandardOutput=socket
-        StandardError=null
-        ExecStart=-/bin/sh $folder/answer $folder
-        END
-        done
-        systemctl daemon-reload
-        systemctl start dr-echo-life.service
-        for port in "$@"; do systemctl start "dr-echo-$port.socket" >/dev/null 2>&1 && echo "$port" || :; done
-        """;
+    private static readonly string s_answerScript = EmbeddedScript.Read(typeof(EchoHost), "answer-request.sh");
+
+    private static readonly string s_openScript = EmbeddedScript.Read(typeof(EchoHost), "open-stand-ins.sh");
 
     public string Name => host.Name;
 
@@ -121,7 +59,7 @@ internal sealed class EchoHost(IHost host, IReadOnlyList<int> ports, string word
     {
         await SweepAsync(cancellationToken);
         var command = HostCommand.Shell(
-            OpenScript,
+            s_openScript,
             [
                 Folder,
                 $"{word} {host.Name}",
@@ -131,7 +69,7 @@ internal sealed class EchoHost(IHost host, IReadOnlyList<int> ports, string word
             ]
         ) with
         {
-            Input = AnswerScript,
+            Input = s_answerScript,
         };
         var opened = await host.RunAsync(command, cancellationToken);
         return opened.Succeeded

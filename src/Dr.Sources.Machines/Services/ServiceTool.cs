@@ -18,53 +18,12 @@ internal sealed record ServiceTool(string Start, string Stop, string Status, str
     /// <summary>It is not running and will not be restarted.</summary>
     public const string GivenUp = "given up ";
 
-    private const string Property = """property() { systemctl show -p "$1" "$2" | sed 's/^[^=]*=//'; }""";
+    private static readonly string s_functions = EmbeddedScript.Read(typeof(ServiceTool), "service-functions.sh");
 
-    // Keeps the containers stopped even if Docker restarts.
-    private const string Hold = """
-        hold() {
-          for name in "$@"; do
-            docker inspect --type container "$name" >/dev/null 2>&1 || continue
-            docker update --restart=no "$name" >/dev/null || exit 1
-            docker stop -t 60 "$name" >/dev/null || exit 1
-          done
-        }
-        """;
-
-    // A crash-looping unit appears active at every check, so its process is compared too. The enabled state is synced to disk to survive a
-    // power failure. Any request to Docker's socket starts Docker and all containers with a restart policy. So a unit's triggers are
-    // stopped with it, and start only together with the unit until a run starts it again.
     private static readonly ServiceTool s_units = new(
-        $$"""
-        {{Property}}
-        {{Hold}}
-        for unit in "$@"; do
-          systemctl cat "$unit" >/dev/null 2>&1 || { echo "there is no unit $unit" >&2; exit 1; }
-          systemctl reset-failed "$unit" 2>/dev/null || :
-          systemctl enable -q "$unit" || exit 1
-          systemctl $how "$unit" || exit 1
-          case $unit in docker|docker.service) hold $later ;; esac
-          for trigger in $(property TriggeredBy "$unit"); do
-            ! systemctl is-enabled -q "$trigger" || systemctl reenable -q "$trigger"
-          done
-        done
-        sync /etc/systemd/system /etc/systemd/system/*.wants 2>/dev/null || :
-        """,
-        $$"""
-        {{Property}}
-        for unit in "$@"; do
-          systemctl cat "$unit" >/dev/null 2>&1 || continue
-          triggers=$(property TriggeredBy "$unit")
-          for trigger in $triggers; do
-            systemctl is-enabled -q "$trigger" || continue
-            systemctl disable -q "$trigger"
-            systemctl add-wants -q "$(property Id "$unit")" "$trigger"
-          done
-          systemctl disable -q "$unit" 2>/dev/null || :
-          systemctl stop $triggers "$unit" || exit 1
-        done
-        sync /etc/systemd/system /etc/systemd/system/*.wants 2>/dev/null || :
-        """,
+        s_functions + EmbeddedScript.Read(typeof(ServiceTool), "start-units.sh"),
+        s_functions + EmbeddedScript.Read(typeof(ServiceTool), "stop-units.sh"),
+        // A crash-looping unit appears active at every check, so its process is compared too.
         """
         for unit in "$@"; do
           ! systemctl is-failed -q "$unit" || { echo "given up $unit"; exit; }
@@ -75,24 +34,13 @@ internal sealed record ServiceTool(string Start, string Stop, string Status, str
         """journalctl -q --no-pager -o cat -n "$2" -u "$1" """
     );
 
-    // Rancher with an embedded database needs more than Docker's default 10 seconds to shut down. Docker itself may belong to a group that
-    // is started later.
     private static readonly ServiceTool s_containers = new(
-        $$"""
-        {{Hold}}
-        docker version >/dev/null 2>&1 || systemctl start docker || exit 1
-        hold $later
-        for name in "$@"; do
-          docker update --restart=unless-stopped "$name" >/dev/null || exit 1
-          [ $how = start ] || docker stop -t 60 "$name" >/dev/null || exit 1
-          docker start "$name" >/dev/null || exit 1
-        done
-        """,
-        $$"""
-        {{Hold}}
-        ! {{HostProbe.DockerSleeps}} || exit 0
-        hold "$@"
-        """,
+        s_functions + EmbeddedScript.Read(typeof(ServiceTool), "start-containers.sh"),
+        s_functions
+            + $$"""
+            ! {{HostProbe.DockerSleeps}} || exit 0
+            hold "$@"
+            """,
         """
         for name in "$@"; do
           state=$(docker inspect --type container -f '{{.State.Running}} {{.State.Restarting}} {{.State.StartedAt}}' "$name" 2>/dev/null)

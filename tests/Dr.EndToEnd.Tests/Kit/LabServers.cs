@@ -13,6 +13,10 @@ internal sealed class LabServers : IAsyncDisposable
     /// <summary>The password of the database account.</summary>
     public const string Password = "of-the-lab-alone";
 
+    private static readonly string s_fillScript = File.ReadAllText(
+        Path.Combine(Lab.Root, "tests/Dr.EndToEnd.Tests/Kit/fill-rancher-database.sh")
+    );
+
     private readonly TestFolder _folder = TestFolder.Create("servers");
     private readonly TestCertificates _certificates;
     private readonly Lab _lab;
@@ -56,19 +60,7 @@ internal sealed class LabServers : IAsyncDisposable
     {
         var servers = new LabServers(lab);
         await servers.LoseDatabaseAsync(cancellationToken);
-        const string Fill = """
-            mariadb <<'END'
-            CREATE DATABASE cattle CHARACTER SET utf8mb3 COLLATE utf8mb3_general_ci;
-            USE cattle;
-            CREATE TABLE cattle.account (id BIGINT NOT NULL PRIMARY KEY, name VARCHAR(255), data MEDIUMTEXT);
-            CREATE TABLE cattle.host (id BIGINT NOT NULL PRIMARY KEY, account_id BIGINT, FOREIGN KEY (account_id) REFERENCES cattle.account (id));
-            CREATE TABLE cattle.data (name VARCHAR(255) NOT NULL PRIMARY KEY, value TEXT);
-            INSERT INTO cattle.account SELECT seq, CONCAT('account ', seq), REPEAT('x', seq % 500) FROM seq_1_to_2000;
-            INSERT INTO cattle.host SELECT seq, seq FROM seq_1_to_500;
-            INSERT INTO cattle.data VALUES ('api.local.key', SHA2(RAND(), 256));
-            END
-            """;
-        await servers.ShellAsync(Fill, cancellationToken);
+        await servers.ShellAsync(s_fillScript, cancellationToken);
         var pem = string.Join(
             '\n',
             await File.ReadAllTextAsync(servers._certificates.ServerCertificateFile, cancellationToken),

@@ -1,3 +1,4 @@
+using Dr.Infrastructure.Hosts;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
@@ -9,6 +10,10 @@ internal sealed class SiteEtcd(RealMachines machines) : IAsyncDisposable
     public const string Wal = "/var/lib/etcd/wal";
 
     private const string Files = "/etc/etcd.env /etc/etcd.yaml /etc/systemd/system/etcd.service*";
+
+    private static readonly string s_installScript = File.ReadAllText(
+        Path.Combine(Lab.Root, "tests/Dr.EndToEnd.Tests/Kit/install-site-etcd.sh")
+    );
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -143,24 +148,15 @@ internal sealed class SiteEtcd(RealMachines machines) : IAsyncDisposable
                 ""
             ),
         };
-        return $"""
-            umask 022; chown -R etcd: {pki}; install -d -o etcd -g etcd /var/lib/etcd; install -d -o etcd -g etcd -m 750 {Data}
-            cat >{file} <<END
-            {text}
-            END
-            cat >/etc/systemd/system/etcd.service <<END
-            [Service]
-            Type=notify
-            User=etcd
-            EnvironmentFile=-/etc/etcd.env
-            ExecStart=/usr/bin/etcd {arguments}
-            Restart=always
-            RestartSec=3
-            [Install]
-            WantedBy=multi-user.target
-            END
-            systemctl daemon-reload; systemctl enable -q etcd; systemctl start --no-block etcd
-            """;
+        string[] variables =
+        [
+            $"pki={SshCommandLine.Quote(pki)}",
+            $"data={SshCommandLine.Quote(Data)}",
+            $"settings_file={SshCommandLine.Quote(file)}",
+            $"settings={SshCommandLine.Quote(text)}",
+            $"arguments={SshCommandLine.Quote(arguments)}",
+        ];
+        return string.Join('\n', [.. variables, s_installScript]);
 
         static string Yaml(string flag) => string.Join(": ", flag.Split('=', 2));
     }

@@ -11,10 +11,7 @@ public sealed partial class HostCommandTests
     {
         var scripts = Directory
             .EnumerateFiles(Path.Combine(Lab.Root, "src"), "*.cs", SearchOption.AllDirectories)
-            .Select(File.ReadAllText)
-            .SelectMany(source =>
-                Syncing().Matches(source).Select(match => (Name: match.Groups[1].Value, Source: source))
-            )
+            .SelectMany(SyncingScripts)
             .ToList();
 
         Assert.NotEmpty(scripts);
@@ -24,6 +21,27 @@ public sealed partial class HostCommandTests
                 Assert.Matches($@"(HostCommand\.Syncing\(\s*|KubeadmShell\.Script\([^;]*?){script.Name}", script.Source)
         );
     }
+
+    /// <summary>The constants and fields of a C# file that hold a script that calls sync.</summary>
+    private static IEnumerable<(string Name, string Source)> SyncingScripts(string file)
+    {
+        var source = File.ReadAllText(file);
+        var folder = Path.GetDirectoryName(file)!;
+        var embedded = Embedded()
+            .Matches(source)
+            .Where(field => field.Groups[2].Captures.Any(script => CallsSync(Path.Combine(folder, script.Value))));
+        return Syncing().Matches(source).Concat(embedded).Select(match => (match.Groups[1].Value, source));
+    }
+
+    private static bool CallsSync(string script) =>
+        File.ReadLines(script).Any(line => !line.TrimStart().StartsWith('#') && SyncCall().IsMatch(line));
+
+    /// <summary>Matches a field that is read from <c>.sh</c> files, and captures its name and theirs.</summary>
+    [GeneratedRegex("""static readonly string (\w+) =(?:[^;]*?"([\w-]+\.sh)")+""", RegexOptions.CultureInvariant)]
+    private static partial Regex Embedded();
+
+    [GeneratedRegex(@"(^|[;{|&(])\s*sync\b", RegexOptions.CultureInvariant)]
+    private static partial Regex SyncCall();
 
     /// <summary>Matches a script that calls sync, and captures its name.</summary>
     [GeneratedRegex(
