@@ -23,8 +23,13 @@ internal sealed class OriginalCheck(ObjectCopier objects, TimeProvider clock)
     /// <summary>Reads the whole point from the source, and compares it with its manifest.</summary>
     public async Task<bool> IsIntactAsync(RecoveryPoint point, CancellationToken cancellationToken)
     {
-        foreach (var entry in point.Manifest.Objects().TakeWhile(_ => DamageOf(point.Id) is null))
+        foreach (var entry in point.Manifest.Objects())
         {
+            if (DamageOf(point.Id) is not null)
+            {
+                break;
+            }
+
             var key = objects.From.InPoint(point.Id, entry.Key);
             if (
                 await objects.Source.FindAsync(key, cancellationToken) is null

@@ -112,8 +112,13 @@ public sealed class StoredHistory(
         }
 
         RecoveryPoint? later = null;
-        foreach (var point in stored.TakeWhile(_ => later is null || later.CompletedAt > since))
+        foreach (var point in stored)
         {
+            if (later is not null && later.CompletedAt <= since)
+            {
+                break;
+            }
+
             yield return await IntervalAsync(part, point, later, cancellationToken);
             later = point;
         }

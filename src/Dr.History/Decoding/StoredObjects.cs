@@ -65,12 +65,13 @@ internal sealed class StoredObjects(ObjectSandbox sandbox, string scratch)
                 && await moments.AfterAsync(RestoreParts.Etcd, source.Point, cancellationToken) is { } replay
             )
             {
-                await foreach (
-                    var change in KeyHistory
-                        .ReadChangesAsync(replay, cancellationToken)
-                        .TakeWhile(_ => wanted.Count > 0)
-                )
+                await foreach (var change in KeyHistory.ReadChangesAsync(replay, cancellationToken))
                 {
+                    if (wanted.Count == 0)
+                    {
+                        break;
+                    }
+
                     Take(change.Key, change.After, change.Value.Span);
                 }
             }

@@ -25,7 +25,12 @@ internal static class HistoryText
         foreach (var entry in report.Entries)
         {
             yield return $"{Time(entry.Time)}  {entry.Before, -30}  {Describe(entry.Changes)}{(entry.Changes[0].IsCompared ? " (at some time before this point)" : "")}";
-            foreach (var change in entry.Changes.Where(_ => isDetailed))
+            if (!isDetailed)
+            {
+                continue;
+            }
+
+            foreach (var change in entry.Changes)
             {
                 string[] lines =
                     change.Patch?.TrimEnd('\n').Split('\n')

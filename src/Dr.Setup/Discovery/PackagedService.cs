@@ -63,13 +63,20 @@ internal sealed class PackagedService(DrConfiguration configuration, SshAccess s
         ApiClient api,
         DiscoveredCluster cluster,
         CancellationToken cancellationToken
-    ) =>
+    )
+    {
+        var nodes = await api.ListAsync(ApiTypes.Nodes, ClusterNode.Of, cancellationToken);
+        List<IReadOnlyList<string>> machines =
         [
-            .. (await api.ListAsync(ApiTypes.Nodes, ClusterNode.Of, cancellationToken)).Select(node =>
-                new[] { node.Address, node.Name }.OfType<string>().ToList()
-            ),
-            .. cluster.EtcdEndpoints.Where(_ => cluster.HasEtcdLogin).Select(url => new[] { new Uri(url).IdnHost }),
+            .. nodes.Select(node => new[] { node.Address, node.Name }.OfType<string>().ToList()),
         ];
+        if (cluster.HasEtcdLogin)
+        {
+            machines.AddRange(cluster.EtcdEndpoints.Select(url => new[] { new Uri(url).IdnHost }));
+        }
+
+        return machines;
+    }
 
     /// <param name="machines">For each machine, the addresses to try.</param>
     /// <returns>What the user still has to do, one sentence each.</returns>

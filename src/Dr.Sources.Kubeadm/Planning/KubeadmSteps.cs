@@ -43,24 +43,24 @@ public static class KubeadmSteps
             new RestoreStep(Preflight, "check kubeadm, the kubelet and the endpoint", [], ReadOnly).BeforeBarriers(
                 PlanBarrier.Checked
             ),
-            .. NodesOf(plan)
-                .Where(_ => plan.Kind.IsIsolated)
-                .Select(host =>
-                    RestoreStep
-                        .On(
-                            host.Name,
-                            Isolate,
-                            "block traffic that leaves the rehearsal",
-                            [],
-                            "`systemctl disable --now dr-rehearsal`"
-                        )
-                        .AfterBarriers(PlanBarrier.Claimed)
-                        .BeforeBarriers(PlanBarrier.Staged, PlanBarrier.HostsPrepared)
-                ),
+            .. plan.Kind.IsIsolated ? ForIsolation(plan) : [],
             .. plan.Inventory.RequiredKubeadm.ExternalEtcd ? ForExternalEtcd(plan) : ForStackedEtcd(plan),
             .. ForControlPlanes(plan),
             .. ForCluster(plan),
         ];
+
+    private static IEnumerable<RestoreStep> ForIsolation(RestorePlan plan) =>
+        from host in NodesOf(plan)
+        select RestoreStep
+            .On(
+                host.Name,
+                Isolate,
+                "block traffic that leaves the rehearsal",
+                [],
+                "`systemctl disable --now dr-rehearsal`"
+            )
+            .AfterBarriers(PlanBarrier.Claimed)
+            .BeforeBarriers(PlanBarrier.Staged, PlanBarrier.HostsPrepared);
 
     // A joining member gets its data from the others.
     private static IEnumerable<RestoreStep> ForStackedEtcd(RestorePlan plan) =>

@@ -28,24 +28,10 @@ internal static class ObjectItems
     public static IEnumerable<RestoreItem> Plan(RestorePlan plan, RestoreSource source)
     {
         var inventory = plan.Inventory.RequiredObjects;
-        var captured = plan.RequiredObjects.Source.Types.Select(type => type.ToResource()).ToList();
-        var selectsOtherTypes =
-            inventory.Select.Count == 0
-            || !inventory.Select.All(entry => ObjectSelection.NamesTypeAmong(entry, captured));
         return
         [
             new(Part, Part) { Moment = source.CapturedAt, IsDryRun = inventory.Rehearse == RehearsalMode.Only },
-            .. RecordedObjects
-                .GapsOf(source, inventory.Resolved is not null)
-                .Where(_ => selectsOtherTypes)
-                .Select(gap =>
-                    NotRestored(
-                        gap,
-                        source is RestoreSource.FromPoint { Base: not null }
-                            ? "this type cannot be listed at a moment; restore it from a point"
-                            : "the backup could not list this type"
-                    )
-                ),
+            .. Unlisted(plan, source),
             .. plan.RequiredObjects.Selection is { } selection ? Selected(plan, selection, source) : [],
             .. plan.Claims?.SelectMany(claim =>
                 claim switch
@@ -62,6 +48,24 @@ internal static class ObjectItems
                 ?? [],
             .. inventory.Resolved is { } resolved ? Resolved(plan, resolved, source) : [],
         ];
+    }
+
+    private static IEnumerable<RestoreItem> Unlisted(RestorePlan plan, RestoreSource source)
+    {
+        var inventory = plan.Inventory.RequiredObjects;
+        var captured = plan.RequiredObjects.Source.Types.Select(type => type.ToResource()).ToList();
+        var selectsOtherTypes =
+            inventory.Select.Count == 0
+            || !inventory.Select.All(entry => ObjectSelection.NamesTypeAmong(entry, captured));
+        if (!selectsOtherTypes)
+        {
+            return [];
+        }
+
+        var reason = source is RestoreSource.FromPoint { Base: not null }
+            ? "this type cannot be listed at a moment; restore it from a point"
+            : "the backup could not list this type";
+        return RecordedObjects.GapsOf(source, inventory.Resolved is not null).Select(gap => NotRestored(gap, reason));
     }
 
     private static IEnumerable<RestoreItem> Resolved(RestorePlan plan, ResolvedObjects resolved, RestoreSource source)

@@ -48,13 +48,16 @@ internal sealed class SwapCleanup(MySqlSession session, IReadOnlyList<TablePlan>
             cancellationToken
         );
         await NameTriggersAsync(relations, cancellationToken);
-        foreach (var copy in copies.Where(_ => session.Flavour is { IsMariaDb: false, HasChecks: true }))
+        if (session.Flavour is { IsMariaDb: false, HasChecks: true })
         {
-            await NameChecksAsync(
-                copy,
-                TableText.Parse(FlavourTranslation.Of(copy.Script.Create, captured, session.Flavour)),
-                cancellationToken
-            );
+            foreach (var copy in copies)
+            {
+                await NameChecksAsync(
+                    copy,
+                    TableText.Parse(FlavourTranslation.Of(copy.Script.Create, captured, session.Flavour)),
+                    cancellationToken
+                );
+            }
         }
     }
 
