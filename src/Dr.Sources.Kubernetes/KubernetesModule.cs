@@ -74,7 +74,8 @@ public sealed class KubernetesModule : ISourceModule
 
     public Inventory Target(ItemRequest request, Inventory inventory)
     {
-        var (select, isCopy) = (request.Names[Name].ToList(), request.As is not null);
+        var select = request.Names[Name].ToList();
+        var isCopy = request.As is not null;
         return inventory with
         {
             Objects = new ObjectsInventory
@@ -116,7 +117,8 @@ public sealed class KubernetesModule : ISourceModule
         CancellationToken cancellationToken
     )
     {
-        var (isAlone, isProven) = (!search.Context.Sources.Contains(RestoreParts.Etcd), search.Proves(Name));
+        var isAlone = !search.Context.Sources.Contains(RestoreParts.Etcd);
+        var isProven = search.Proves(Name);
         var server = await search.OfClusterAsync(Tool.ApiServer, isProven ? Name : null, cancellationToken) with
         {
             Purpose = "proofs of objects, and `restore` of Secrets or at a moment",

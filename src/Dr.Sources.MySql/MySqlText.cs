@@ -9,7 +9,8 @@ internal static class MySqlText
 {
     public static PlanLines Lines(MySqlRestorePlan plan)
     {
-        var (source, target) = (plan.Source, $"{plan.Target.Server} at {plan.Target.Address}");
+        var source = plan.Source;
+        var target = $"{plan.Target.Server} at {plan.Target.Address}";
         var held =
             $"{source.Server ?? "a dump"}, {HumanText.Count(source.Schemas.Count, "schema")}, scripts of {HumanText.Size(source.PlainSize)}";
         var rows =

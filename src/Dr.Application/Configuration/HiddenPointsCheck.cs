@@ -35,10 +35,8 @@ public static class HiddenPointsCheck
         {
             var visible = newestOnly ? await KnownPoints.ListAsync(bucket, layout, cancellationToken) : [];
             var markers = await StoreMarkers.ReadAsync(bucket, layout, cancellationToken);
-            var (pruned, accepted) = (
-                markers.IdsOf(StoreMarkers.Pruned),
-                markers.Of(StoreMarkers.Accepted).LastOrDefault().WrittenAt
-            );
+            var pruned = markers.IdsOf(StoreMarkers.Pruned);
+            var accepted = markers.Of(StoreMarkers.Accepted).LastOrDefault().WrittenAt;
             return
                 await versions.FindHiddenAsync(
                     layout,

@@ -90,10 +90,8 @@ public sealed class RescueKit
     /// <summary>Its dr.yaml, without what belongs to the machine that it was written on.</summary>
     public DrConfiguration ToConfiguration(Func<string, string?> variable)
     {
-        var (original, state) = (
-            DrConfiguration.Parse(ConfigurationText, Origin, variable),
-            StateFolder.Default(variable)
-        );
+        var original = DrConfiguration.Parse(ConfigurationText, Origin, variable);
+        var state = StateFolder.Default(variable);
         return (
             original with
             {

@@ -49,11 +49,9 @@ public static class RescueOptions
     /// <exception cref="DrException">The options name no single store (<see cref="ErrorCode.Usage"/>).</exception>
     internal static DrConfiguration WithMovedStore(DrConfiguration configuration, Invocation invocation)
     {
-        var (directory, s3, endpoint) = (
-            ValueOf(invocation, StoreDirectory),
-            ValueOf(invocation, StoreS3),
-            ValueOf(invocation, StoreEndpoint)
-        );
+        var directory = ValueOf(invocation, StoreDirectory);
+        var s3 = ValueOf(invocation, StoreS3);
+        var endpoint = ValueOf(invocation, StoreEndpoint);
         if ((directory ?? s3 ?? endpoint) is null || invocation.Options.All(option => option.Name != Kit))
         {
             return configuration;

@@ -13,8 +13,10 @@ internal static class RetentionBinding
     {
         var atLeast = section.Optional<int?>("atLeast", text => AtLeastOne(text), null);
         var hourly = OptionalCount(section, "hourly");
-        var (daily, weekly) = (OptionalCount(section, "daily"), OptionalCount(section, "weekly"));
-        var (monthly, yearly) = (OptionalCount(section, "monthly"), OptionalCount(section, "yearly"));
+        var daily = OptionalCount(section, "daily");
+        var weekly = OptionalCount(section, "weekly");
+        var monthly = OptionalCount(section, "monthly");
+        var yearly = OptionalCount(section, "yearly");
         var unattended = section.Optional<bool?>("unattended", text => YamlValues.Boolean(text), null);
         var timeZone = section.Optional<TimeZoneInfo?>("timeZone", YamlValues.TimeZone, null);
         return policy => new RetentionPolicy

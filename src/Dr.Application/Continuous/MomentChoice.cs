@@ -54,10 +54,8 @@ public sealed class MomentChoice(
         var chosen =
             (chains.Count > 0 || NeedsNoChanges(moment, needed) ? bases.Choose(text, needed, PositionOf) : null)
             ?? throw await bases.NotCoveredAsync(points.Segments, null, cancellationToken);
-        var (point, wanted) = (
-            chosen.Point,
-            ExactSource(moment) is { } exact ? [.. needed.Prepend(exact).Distinct()] : needed
-        );
+        var point = chosen.Point;
+        var wanted = ExactSource(moment) is { } exact ? [.. needed.Prepend(exact).Distinct()] : needed;
         (var replays, moment) = await PlanAllAsync(wanted, chains, point, moment, listing, cancellationToken);
         foreach (
             var part in readable.Where(part => point.Sources.Contains(part) && replays.ContainsKey(CarrierOf(part)))
@@ -250,7 +248,8 @@ public sealed class MomentChoice(
         CancellationToken cancellationToken
     )
     {
-        var (replays, exact) = (new Dictionary<string, ChangeReplay>(StringComparer.Ordinal), ExactSource(moment));
+        var replays = new Dictionary<string, ChangeReplay>(StringComparer.Ordinal);
+        var exact = ExactSource(moment);
         foreach (
             var part in wanted.Where(part => part == exact || (point.Sources.Contains(part) && chains.Contains(part)))
         )

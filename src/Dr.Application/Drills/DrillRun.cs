@@ -81,7 +81,8 @@ public sealed class DrillRun : IDisposable
             Remembered,
             cancellationToken
         );
-        var (startedAt, times) = (_clock.GetUtcNow(), new StepTimes(progress, _clock));
+        var startedAt = _clock.GetUtcNow();
+        var times = new StepTimes(progress, _clock);
         var seen = await TryAsync(source, trial, times, cancellationToken);
         var report = Report(source.Point, trial, times, WithPointFindings(seen, source), startedAt, past) with
         {

@@ -37,14 +37,16 @@ internal static class HistoryChart
 
     private static Html Draw(DrillReport drill, double x, double slot, double top, bool isThis)
     {
-        var (width, middle) = (Math.Min(56, slot * 0.6), x + (slot / 2));
+        var width = Math.Min(56, slot * 0.6);
+        var middle = x + (slot / 2);
         var y = Math.Min(Y(Seconds(drill), top), Floor - 2);
         var style =
             drill.Outcome == DrillOutcome.Failed ? "broken"
             : isThis ? "bar"
             : "past";
         var text = drill.RestoreSeconds is { } took ? HumanText.Duration(TimeSpan.FromSeconds(took)) : "failed";
-        var (left, height) = (middle - (width / 2), Floor - y);
+        var left = middle - (width / 2);
+        var height = Floor - y;
         return $"""
             <rect class="{style}" rx="3" x="{left:0.#}" y="{y:0.#}" width="{width:0.#}" height="{height:0.#}"/>
             <text x="{middle:0.#}" y="{y - 6:0.#}" text-anchor="middle">{text}</text>

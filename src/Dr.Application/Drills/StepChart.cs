@@ -31,9 +31,11 @@ internal static class StepChart
 
     private static Html Draw(DrillStep step, int y, double end)
     {
-        var (x, width) = (Names + X(step.Started, end), Math.Max(2, X(step.Seconds, end)));
+        var x = Names + X(step.Started, end);
+        var width = Math.Max(2, X(step.Seconds, end));
         var took = HumanText.Duration(TimeSpan.FromSeconds(step.Seconds));
-        var (top, middle) = (y + ((Row - Bar) / 2), y + (Row / 2) + 4);
+        var top = y + ((Row - Bar) / 2);
+        var middle = y + (Row / 2) + 4;
         var style = step.Passed ? "bar" : "broken";
         return $"""
             <g><title>{step.Title}: {step.Result}</title><text x="0" y="{middle}">{step.Step}</text>

@@ -58,7 +58,8 @@ public sealed class PointFetch(PointReader reader, string folder, IProgress<RunE
 
     private async Task<FetchedFile> FetchAsync(ArtifactName name, long? size, Func<Stream, string, Task<Digest>> write)
     {
-        var (path, step) = (PathOf(name), $"fetch/{name}");
+        var path = PathOf(name);
+        var step = $"fetch/{name}";
         progress.Report(new RunEvent(step, RunEventKind.Started, $"fetch {name}", 0, size));
         try
         {

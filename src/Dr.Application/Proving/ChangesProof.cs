@@ -57,7 +57,8 @@ internal sealed class ChangesProof(
         var older = (await points.ListAsync(cancellationToken)).Points.Where(entry =>
             entry.Point.Id < point.Id && !entry.Point.IsInterim && entry.OwnState != PointState.Suspect
         );
-        var (covered, findings) = (new List<CoveredPart>(), new List<Finding>());
+        var covered = new List<CoveredPart>();
+        var findings = new List<Finding>();
         foreach (var module in _modules.Where(module => module.Changes is not null && followed.Contains(module.Name)))
         {
             if (older.FirstOrDefault(entry => entry.Point.HasUsable(module.Name))?.Point is not { } earlier)

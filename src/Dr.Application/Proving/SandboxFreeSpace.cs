@@ -25,7 +25,8 @@ internal static class SandboxFreeSpace
         var sql = manifest
             .Artifacts.Where(artifact => artifact.Name.Source == RestoreParts.MySql)
             .Sum(artifact => artifact.StoredSize);
-        var (needed, free) = (Base + (EtcdCopies * etcd) + (SqlGrowth * sql), FreeIn(folder));
+        var needed = Base + (EtcdCopies * etcd) + (SqlGrowth * sql);
+        var free = FreeIn(folder);
         if (free < needed)
         {
             throw Full($"{HumanText.Size(free)} are free in {folder}, and {HumanText.Size(needed)} are needed");

@@ -38,7 +38,8 @@ public static class TrialVerdict
     )
     {
         modules ??= SourceModules.BuiltIn;
-        var (catalog, parts) = (new PartCatalog(modules), DataParts(manifest, modules));
+        var catalog = new PartCatalog(modules);
+        var parts = DataParts(manifest, modules);
         var verdicts = modules
             .Select(module => (Part: module.Name, Verdict: module.Evaluate(manifest, plan, report)))
             .Where(result => result.Verdict is not null)

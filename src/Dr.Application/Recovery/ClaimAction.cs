@@ -42,7 +42,8 @@ internal sealed class ClaimAction(HostSet hosts, TimeProvider clock) : IStepActi
         await HostIdentity.RefuseOthersAsync(hosts, plan.Inventory with { Hosts = entries }, cancellationToken);
         await RefuseEndedAsync(context, entries, cancellationToken);
         var claim = new HostClaim(plan.Run, clock.GetUtcNow(), HostClaim.NameFor(plan));
-        var (folder, taken) = (new RunFolder(context.Folder), new List<HostEntry>());
+        var folder = new RunFolder(context.Folder);
+        var taken = new List<HostEntry>();
         try
         {
             // Claimed sequentially in a fixed order, so that one of two competing runs gets all hosts.

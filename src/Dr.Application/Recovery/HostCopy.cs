@@ -36,7 +36,8 @@ internal sealed class HostCopy(IHost host, HostEntry entry, RestorePlan plan, st
     /// <exception cref="HostException">The host cannot be reached.</exception>
     public async Task<string?> WriteAsync(CancellationToken cancellationToken)
     {
-        var (size, journal) = (_size, _size == 0 ? 0 : _journal);
+        var size = _size;
+        var journal = _size == 0 ? 0 : _journal;
         var lines = RunCopy.ReadJournal(folder, journal);
         var text = size == 0 ? planLine + lines : lines;
         text = text.Length == 0 ? "\n" : text;

@@ -21,7 +21,8 @@ internal sealed class RehearsalPreflightAction(HostSet hosts, RestoreSource sour
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var (plan, before) = (context.Plan, context.Before);
+        var plan = context.Plan;
+        var before = context.Before;
         // From then on, the rehearsal's own members and servers may answer at the addresses of the real ones.
         if (before is not null && (context.HadStarted(EtcdSteps.Start) || context.HadStarted(ServicesSteps.Start)))
         {

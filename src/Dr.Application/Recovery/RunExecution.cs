@@ -54,7 +54,8 @@ internal sealed class RunExecution(RestorePlan plan, RunFolder folder, RestoreSe
             plan.Hosts,
             async entry =>
             {
-                var (files, path) = (new HostFiles(hosts[entry.Name]), HostSteps.ClaimFile(entry));
+                var files = new HostFiles(hosts[entry.Name]);
+                var path = HostSteps.ClaimFile(entry);
                 if (
                     HostClaim.Parse(await files.FindAsync(path, CancellationToken.None)) is { } claim
                     && claim.Run == plan.Run

@@ -146,7 +146,8 @@ internal sealed class RunTakeover(Inventory inventory, RestoreSetup setup, IRead
     // The planned work, including its options, stays unchanged. This inventory supplies only this machine's logins and paths.
     private Inventory FromHere(RestorePlan plan)
     {
-        var (startedAt, parts) = (plan.Inventory, new PartCatalog(modules));
+        var startedAt = plan.Inventory;
+        var parts = new PartCatalog(modules);
         var hosts = inventory.WithHostsOf(startedAt).Hosts;
         var isSame =
             startedAt.Cluster == inventory.Cluster

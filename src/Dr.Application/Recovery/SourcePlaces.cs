@@ -21,7 +21,8 @@ public sealed record SourcePlaces(IReadOnlyList<SourcePlace> Members, IReadOnlyL
     public static SourcePlaces Of(Manifest manifest, IEnumerable<Uri> named)
     {
         var members = manifest.Sources.ContainsKey(RestoreParts.Etcd) ? EtcdSourceFacts.Of(manifest).Members : [];
-        var (database, objects) = (MySqlFacts.Of(manifest), ObjectsFacts.Of(manifest));
+        var database = MySqlFacts.Of(manifest);
+        var objects = ObjectsFacts.Of(manifest);
         return Of(
             members.SelectMany(member => member.ClientUrls).Concat(named),
             KeyFacts.Of(manifest),

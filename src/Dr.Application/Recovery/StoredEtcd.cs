@@ -31,10 +31,8 @@ public static class StoredEtcd
             return new StoredRevisions([], $"{points.Reader.Description} has no usable point with etcd");
         }
 
-        var (oldest, chains) = (
-            revisions[^1],
-            await points.Segments.OutlineAsync(RestoreParts.Etcd, cancellationToken)
-        );
+        var oldest = revisions[^1];
+        var chains = await points.Segments.OutlineAsync(RestoreParts.Etcd, cancellationToken);
         foreach (var chain in chains.OrderByDescending(chain => chain.Id))
         {
             if (

@@ -30,7 +30,8 @@ public static class ListedCopies
 
         async Task<ListedCopy> ReadOneAsync(CopyOptions copy)
         {
-            var (ofCopy, environment) = (configuration.Using(copy.Name), invocation.ProgramEnvironment);
+            var ofCopy = configuration.Using(copy.Name);
+            var environment = invocation.ProgramEnvironment;
             var (reading, problem) = await CopyQuery.AskAsync<StoreReading>(
                 ofCopy,
                 cluster,
@@ -108,7 +109,8 @@ public static class ListedCopies
         IReadOnlyList<CoveredWindow> covered
     )
     {
-        var (seen, points) = (copy.Protection, copy.Protection.Listing.Points);
+        var seen = copy.Protection;
+        var points = copy.Protection.Listing.Points;
         var newest = points.FirstOrDefault(entry => entry.IsComplete)?.Point.Id;
         var ends = copy
             .Runs.Select(run => run.Last)

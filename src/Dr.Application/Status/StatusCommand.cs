@@ -46,7 +46,8 @@ public sealed class StatusCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var (configuration, summaries) = (invocation.ReadConfiguration(), new List<ClusterSummary>());
+        var configuration = invocation.ReadConfiguration();
+        var summaries = new List<ClusterSummary>();
         foreach (
             var cluster in (invocation.Value(_named) ?? invocation.Value(_cluster)) is { } name
                 ? [configuration.Cluster(name)]

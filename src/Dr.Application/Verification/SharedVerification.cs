@@ -23,7 +23,8 @@ public sealed class SharedVerification(IReadOnlyList<ISourceModule> modules)
         CancellationToken cancellationToken
     )
     {
-        var (point, reader) = (source.Point, source.Reader);
+        var point = source.Point;
+        var reader = source.Reader;
         foreach (
             var module in modules.Where(module =>
                 module.SharedObjects is not null && point.Sources.Contains(module.Name)

@@ -31,7 +31,8 @@ public static class Shrinkage
             .SelectMany(point => point.Sources)
             .Union(earlier.SelectMany(point => point.LastGood ?? []).Select(state => state.Source))
             .Except(manifest.Accepted ?? []);
-        var (states, findings) = (new List<LastGoodState>(), new List<Finding>());
+        var states = new List<LastGoodState>();
+        var findings = new List<Finding>();
         foreach (var good in sources.Select(source => LastGoodOf(source, recent, earlier)).OfType<LastGoodState>())
         {
             var loss = DescribeLoss(manifest, good);

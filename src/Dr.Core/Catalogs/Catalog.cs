@@ -102,7 +102,8 @@ public sealed class Catalog(
 
         async Task<PointReading> InspectAsync(RecoveryPointId id)
         {
-            var (listed, proofObjects) = (documents[id], proofs.GetValueOrDefault(id)?.Documents ?? []);
+            var listed = documents[id];
+            var proofObjects = proofs.GetValueOrDefault(id)?.Documents ?? [];
             var reading = await _points.ReadAsync(
                 id,
                 listed.Documents.Concat(proofObjects),

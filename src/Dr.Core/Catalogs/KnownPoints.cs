@@ -72,7 +72,8 @@ public sealed class KnownPoints(
         if (missing.Count + gone.Count > 0)
         {
             var markers = await StoreMarkers.ReadAsync(reader, layout, cancellationToken);
-            var (pruned, accepted) = (markers.IdsOf(StoreMarkers.Pruned), markers.IdsOf(StoreMarkers.Accepted));
+            var pruned = markers.IdsOf(StoreMarkers.Pruned);
+            var accepted = markers.IdsOf(StoreMarkers.Accepted);
 
             // After such a long time, the markers of the first prunes may have expired.
             var isOutdated = now - before.SeenAt > StoreMarkers.Lifetime && pruned.Count > 0;

@@ -26,7 +26,8 @@ public sealed class ListedObjects
     )
     {
         var byPoint = new Dictionary<RecoveryPointId, ListedObjects>();
-        var (folder, known) = ("", default(ListedObjects));
+        var folder = "";
+        var known = default(ListedObjects);
         await foreach (var entry in reader.ListAsync(prefix, cancellationToken))
         {
             // The keys of a point are adjacent, so its id is parsed only once.

@@ -26,7 +26,8 @@ public sealed record SummaryListing(
     {
         // Concurrently, because listing takes most of the time once the points are cached. A file store lists synchronously.
         var listed = await Task.WhenAll(ListAsync(catalog.Layout.PointsPrefix), ListAsync(catalog.Layout.ProofsPrefix));
-        var (documents, proofs) = (listed[0], listed[1]);
+        var documents = listed[0];
+        var proofs = listed[1];
         // The newest is read again. It is the likeliest to be restored, and shows whether the store still returns objects at all.
         var unchanged = cached
             .Where(item =>

@@ -76,7 +76,8 @@ public sealed record CopyReport
     /// <summary>The finding for a point that failed a check in the target. It stays until the same check passes there.</summary>
     internal static Finding OfFailedCheck(CatalogEntry copy, string target, string targetName)
     {
-        var (id, cluster) = (copy.Point.Id, copy.Point.Cluster);
+        var id = copy.Point.Id;
+        var cluster = copy.Point.Cluster;
         var checks = copy
             .Proofs.Where(proof => !proof.Passed)
             .Select(proof =>

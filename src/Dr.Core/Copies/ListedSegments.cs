@@ -26,7 +26,8 @@ public sealed class ListedSegments(IReadOnlyList<string> sources, TimeProvider c
             return _chains;
         }
 
-        var (earlier, chains) = (_chains.ToLookup(chain => chain.Source), new List<SegmentChain>());
+        var earlier = _chains.ToLookup(chain => chain.Source);
+        var chains = new List<SegmentChain>();
         foreach (var source in earlier.Select(known => known.Key).Union(sources))
         {
             chains.AddRange(await listing.UpdateAsync(source, [.. earlier[source]], cancellationToken));

@@ -258,7 +258,8 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
         CancellationToken cancellationToken
     )
     {
-        var (from, bytes) = (objects.From, 0L);
+        var from = objects.From;
+        var bytes = 0L;
         var manifest = await objects.ReadSignedAsync(from.Manifest(point.Id), cancellationToken);
         foreach (var entry in Manifest.Parse(manifest.Content, $"the manifest of {point.Id}").Objects())
         {

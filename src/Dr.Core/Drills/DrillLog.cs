@@ -25,7 +25,9 @@ public sealed class DrillLog(StoreLayout layout, IReadOnlyList<TrustedKey> trust
         var reports = entries
             .Select(entry => entry.Key)
             .Where(key => key.ToString().EndsWith(StoreLayout.DrillSuffix, StringComparison.Ordinal));
-        var (drills, refusals, findings) = (new List<DrillReport>(), new List<StoreException>(), new List<Finding>());
+        var drills = new List<DrillReport>();
+        var refusals = new List<StoreException>();
+        var findings = new List<Finding>();
         foreach (var key in reports.OrderByDescending(key => key.ToString(), StringComparer.Ordinal))
         {
             if (drills.Count == most)

@@ -38,7 +38,8 @@ public sealed class DatabaseHistory
     /// <param name="database">A row with <see cref="ProofRow.Database"/>.</param>
     public DatabaseStatus StatusOf(ProofRow database)
     {
-        var (name, results) = (database.Source, ResultsOf(database.Source).ToList());
+        var name = database.Source;
+        var results = ResultsOf(database.Source).ToList();
         return new DatabaseStatus(name, database.Database!.Engine, database.Database.Copy)
         {
             Version = database.Database.Version,

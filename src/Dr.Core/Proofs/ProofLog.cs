@@ -33,7 +33,9 @@ public sealed class ProofLog(StoreLayout layout, IReadOnlyList<TrustedKey> trust
         CancellationToken cancellationToken
     )
     {
-        var (proofs, damaged, refusals) = (new List<Proof>(), new List<DamagedProof>(), new List<StoreException>());
+        var proofs = new List<Proof>();
+        var damaged = new List<DamagedProof>();
+        var refusals = new List<StoreException>();
         // A signature alone counts too: the proof is written right after it, and has usually arrived since the listing.
         var listed = entries.Select(entry => (Key: StoreLayout.DocumentOf(entry.Key), entry.ModifiedAt));
         foreach (var (index, (key, storedAt)) in listed.DistinctBy(entry => entry.Key).Index())

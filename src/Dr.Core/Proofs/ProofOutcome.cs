@@ -25,10 +25,8 @@ public sealed record ProofOutcome(bool? Passed, ErrorCode? Code, string Headline
                 is { PartOf: null, State: SourceProofState.Failed or SourceProofState.Abnormal }
                     or { IsData: true, State: SourceProofState.Empty or SourceProofState.NotTried }
         );
-        var (unusable, onlyRead) = (
-            Clauses(rows.Where(row => row.IsUnusableItem())),
-            Clauses(rows.Where(row => row.State == SourceProofState.OnlyRead))
-        );
+        var unusable = Clauses(rows.Where(row => row.IsUnusableItem()));
+        var onlyRead = Clauses(rows.Where(row => row.State == SourceProofState.OnlyRead));
         ProofOutcome outcome =
             isDamaged ? new(false, ErrorCode.Damaged, "DAMAGED: the restored data differs from the backup")
             : obstacle is not null ? new(null, ErrorCode.Degraded, $"NOT PROVEN: {Describe(obstacle)}{unusable}")

@@ -31,7 +31,8 @@ public static partial class PlanDiagram
         var boxes = 0;
         foreach (var waiting in Waiting(plan, names))
         {
-            var (before, after) = (waiting.Key.Split(' '), waiting.ToList());
+            var before = waiting.Key.Split(' ');
+            var after = waiting.ToList();
             // Mermaid does not draw more than 500 arrows, and that many would be unreadable.
             if (before.Length * after.Count > before.Length + after.Count)
             {

@@ -97,7 +97,8 @@ public sealed class PointHolds(
     // An unreadable lease may belong to a prune.
     private async Task AwaitPruneAsync(CancellationToken cancellationToken)
     {
-        var (last, poll) = (default(LeaseDocument), new Poll(clock, StoreLeases.Term));
+        var last = default(LeaseDocument);
+        var poll = new Poll(clock, StoreLeases.Term);
         while (await leases.FindHeldAsync(cancellationToken) is { Purpose: Pruner.Purpose or StoreLeases.Unknown } held)
         {
             // A running prune renews its lease. Without this limit, a crashed one whose clock was a year ahead would block for a year.

@@ -56,7 +56,8 @@ public sealed class SegmentRetention(
         CancellationToken cancellationToken
     )
     {
-        var (removed, findings) = (0L, new List<Finding>());
+        var removed = 0L;
+        var findings = new List<Finding>();
         foreach (var (chain, _, firstKept) in decisions)
         {
             try

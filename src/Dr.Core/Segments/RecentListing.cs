@@ -32,7 +32,8 @@ internal sealed class RecentListing(SegmentReader segments, DateTimeOffset since
             return number;
         }
 
-        var (interval, missing) = (known.Until - known.Since, long.MaxValue);
+        var interval = known.Until - known.Since;
+        var missing = long.MaxValue;
         for (var probes = 0; probes < MaxProbes; probes++)
         {
             var ahead = (since - known.ReadUntil) / (interval > s_shortestInterval ? interval : s_shortestInterval);

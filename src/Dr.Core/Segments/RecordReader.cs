@@ -38,7 +38,8 @@ internal sealed class RecordReader(SegmentReader segments, IReadOnlyList<Identit
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        var (chain, previous) = (new SegmentChain(first.Source, first.Chain, [first.Number]), (SegmentHeader?)null);
+        var chain = new SegmentChain(first.Source, first.Chain, [first.Number]);
+        var previous = (SegmentHeader?)null;
         var numbers = Enumerable.Sequence(first.Number, last.Number, 1);
         await foreach (var segment in ReadAhead.InOrderAsync(numbers, ReadSegmentAsync, 2 * SegmentReader.AtOnce))
         {
@@ -69,7 +70,8 @@ internal sealed class RecordReader(SegmentReader segments, IReadOnlyList<Identit
         CancellationToken cancellationToken
     )
     {
-        var (key, plain) = (segments.KeyOf(header), scratch());
+        var key = segments.KeyOf(header);
+        var plain = scratch();
         var what = $"the segment {key}";
         try
         {

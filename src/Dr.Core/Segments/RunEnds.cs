@@ -7,7 +7,8 @@ internal sealed class RunEnds(SegmentReader segments, SegmentChain chain, IReadO
     /// <param name="hole">What follows the last of them.</param>
     public async Task<IReadOnlyList<SegmentRun>> ReadAsync(ReplayObstacle? hole, CancellationToken cancellationToken)
     {
-        var (from, to) = (chain.Numbers[0], chain.Numbers[^1]);
+        var from = chain.Numbers[0];
+        var to = chain.Numbers[^1];
         var first = await FindAsync(from, cancellationToken);
         var last = from == to ? first : await FindAsync(to, cancellationToken);
         if ((first ?? last ?? await FindAsync((from + to) / 2, cancellationToken)) is not { } readable)

@@ -28,7 +28,9 @@ public sealed class SegmentListing(IObjectReader reader, StoreLayout layout)
         CancellationToken cancellationToken
     )
     {
-        var (entries, skipped, after) = (new List<ObjectEntry>(), new List<SegmentChain>(), "");
+        var entries = new List<ObjectEntry>();
+        var skipped = new List<SegmentChain>();
+        var after = "";
         while (true)
         {
             var page = await reader.ListPageAsync(PrefixOf(source), after, cancellationToken);

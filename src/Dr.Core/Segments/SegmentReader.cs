@@ -45,7 +45,8 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
         CancellationToken cancellationToken
     )
     {
-        var (key, start) = (layout.Segment(chain.Source, chain.Id, number), new MemoryStream());
+        var key = layout.Segment(chain.Source, chain.Id, number);
+        var start = new MemoryStream();
         await using var stored = await OpenAsync(key, 0, maxBytes, cancellationToken);
         await stored.CopyToAsync(start, MaxHeaderBytes, cancellationToken);
         var header = SignedHeader.Parse(start.GetBuffer().AsSpan(0, (int)start.Length), key, trusted);
@@ -69,10 +70,8 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
         CancellationToken cancellationToken
     )
     {
-        var (key, header) = (
-            layout.Segment(chain.Source, chain.Id, number),
-            await ReadAsync(chain, number, cancellationToken)
-        );
+        var key = layout.Segment(chain.Source, chain.Id, number);
+        var header = await ReadAsync(chain, number, cancellationToken);
         using var whole = new DigestTap();
         await using var stored = await OpenAsync(key, 0, null, cancellationToken);
         await using var tapped = new TapStream(stored, whole);
@@ -133,7 +132,9 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
         CancellationToken cancellationToken
     )
     {
-        var (low, high, found) = (0, chain.Numbers.Count, (SegmentHeader?)null);
+        var low = 0;
+        var high = chain.Numbers.Count;
+        var found = (SegmentHeader?)null;
         while (low < high)
         {
             var middle = (low + high) / 2;

@@ -22,7 +22,8 @@ public sealed record SegmentRun(SegmentChain Chain, SegmentHeader? First, Segmen
             var start = 0;
             for (var end = 1; end <= chain.Numbers.Count; end++)
             {
-                var (next, isEnd) = (chain.Numbers[end - 1] + 1, end == chain.Numbers.Count);
+                var next = chain.Numbers[end - 1] + 1;
+                var isEnd = end == chain.Numbers.Count;
                 if (isEnd || await IsMissingAsync(segments, chain, next, chain.Numbers[end], cancellationToken))
                 {
                     var hole = isEnd

@@ -52,7 +52,8 @@ public sealed record SourceMoment(DateTimeOffset Reached, string? Shortfall)
         RecoveryPoint? newest
     )
     {
-        var (covered, own) = (replayed ?? point.CompletedAt, ends.GetValueOrDefault(source));
+        var covered = replayed ?? point.CompletedAt;
+        var own = ends.GetValueOrDefault(source);
         var tolerance = replayed is null ? TimeSpan.Zero : s_toleratedLag;
         // One segment of another source may span a long interval, so its start counts.
         var ahead = ends.Values.FirstOrDefault(end =>

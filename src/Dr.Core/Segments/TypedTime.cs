@@ -72,7 +72,9 @@ public static partial class TypedTime
     private static DateTimeOffset? Absolute(string text, TimeProvider clock)
     {
         var match = Calendar().Match(text);
-        var (date, day, time) = (match.Groups["date"], match.Groups["day"], match.Groups["time"]);
+        var date = match.Groups["date"];
+        var day = match.Groups["day"];
+        var time = match.Groups["time"];
         if (!date.Success && !day.Success && !time.Success)
         {
             return null;

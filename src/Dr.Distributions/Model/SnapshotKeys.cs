@@ -35,7 +35,8 @@ internal sealed record SnapshotKeys(long Revision, IReadOnlyDictionary<string, S
     private static SnapshotKeys Read(string path, CancellationToken cancellationToken)
     {
         using var file = KeyBucket.Open(path);
-        var (keys, last) = (new Dictionary<string, StoredMetadata?>(StringComparer.Ordinal), 0L);
+        var keys = new Dictionary<string, StoredMetadata?>(StringComparer.Ordinal);
+        var last = 0L;
         file.ForEachRecord(
             (revision, _, record) =>
             {

@@ -63,7 +63,8 @@ internal sealed class DistributionRestore(RestoreSetup setup) : IRestorePart
 
     public IReadOnlyList<IStepAction> Actions(RestorePlan plan, RestoreSource source)
     {
-        var (session, point) = (SessionOf(plan.Inventory), (RestoreSource.FromPoint)source);
+        var session = SessionOf(plan.Inventory);
+        var point = (RestoreSource.FromPoint)source;
         return
         [
             new PreflightAction(session, point, setup.For(plan)),
@@ -136,7 +137,8 @@ internal sealed class DistributionRestore(RestoreSetup setup) : IRestorePart
 
     private static IEnumerable<Decision> Decisions(RestorePlan plan, RebuildSession session)
     {
-        var (cluster, first) = (session.Cluster, session.FirstServer);
+        var cluster = session.Cluster;
+        var first = session.FirstServer;
         yield return new(
             cluster.Name,
             $"{cluster.Version} on {string.Join(", ", session.Nodes.Select(host => host.Name))}",

@@ -46,10 +46,8 @@ internal sealed partial record MachineSurvey(
         CancellationToken cancellationToken
     )
     {
-        var (unit, data) = (
-            await new InstalledUnit(host, setup.Unit).FindAsync(cancellationToken),
-            setup.Settings.DataDirectory
-        );
+        var unit = await new InstalledUnit(host, setup.Unit).FindAsync(cancellationToken);
+        var data = setup.Settings.DataDirectory;
         var output = await host.RequireAsync(
             $"look for {distribution.Name}",
             HostCommand.Shell(Script, data, distribution.ServerUnit, distribution.AgentUnit, unit?.Command[0] ?? ""),

@@ -68,7 +68,8 @@ internal sealed class ManualCommands(
     // The first server deletes its own Secret when it starts after a reset.
     private IEnumerable<ManualTask> Passwords(HostEntry api)
     {
-        var (name, data) = (session.Cluster.Name, session.SetupOf(api).Settings.DataDirectory);
+        var name = session.Cluster.Name;
+        var data = session.SetupOf(api).Settings.DataDirectory;
         var kubectl =
             session.Distribution == Distribution.K3s
                 ? $"{Quote(prepared[api.Name].Program)} kubectl"

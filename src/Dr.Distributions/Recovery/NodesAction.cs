@@ -22,10 +22,8 @@ internal sealed class NodesAction(RebuildSession session) : IStepAction
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         using var api = await session.ConnectAsync(context, cancellationToken);
-        var (pending, poll) = (
-            session.Nodes.Select(host => host.Name).ToList(),
-            new Poll(api.Clock, session.ReadyTimeout) { Progress = context.Report }
-        );
+        var pending = session.Nodes.Select(host => host.Name).ToList();
+        var poll = new Poll(api.Clock, session.ReadyTimeout) { Progress = context.Report };
         do
         {
             foreach (
@@ -50,10 +48,8 @@ internal sealed class NodesAction(RebuildSession session) : IStepAction
     /// <returns>False if it must be tried again.</returns>
     private async Task<bool> TakeOverAsync(ApiClient api, string host, CancellationToken cancellationToken)
     {
-        var (name, old) = (
-            new ObjectName(ApiTypes.Nodes, null, host),
-            session.Cluster.Node(session.Inventory.RequiredDistribution.PredecessorOf(host))
-        );
+        var name = new ObjectName(ApiTypes.Nodes, null, host);
+        var old = session.Cluster.Node(session.Inventory.RequiredDistribution.PredecessorOf(host));
         if (old is null || old.Name == host)
         {
             return true;

@@ -62,7 +62,8 @@ internal sealed class PreflightAction(RebuildSession session, RestoreSource.From
         CancellationToken cancellationToken
     )
     {
-        var (host, node) = (session.Hosts[entry.Name], session.SetupOf(entry));
+        var host = session.Hosts[entry.Name];
+        var node = session.SetupOf(entry);
         var rules = new MachineRules(session.Cluster, session.Material.Keys.Authority, setup.Kind);
         try
         {

@@ -26,8 +26,10 @@ internal sealed class PrepareAction(RebuildSession session) : IStepAction
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var (entry, host) = (session.Inventory.Host(context.Step.Host!), session.Hosts[context.Step.Host!]);
-        var (setup, reader) = (session.SetupOf(entry), new NodeReader(host, session.Distribution));
+        var entry = session.Inventory.Host(context.Step.Host!);
+        var host = session.Hosts[context.Step.Host!];
+        var setup = session.SetupOf(entry);
+        var reader = new NodeReader(host, session.Distribution);
         if (context.Facts<SurveyedMachines>(DistributionSteps.Preflight).Survivors.Contains(entry.Name))
         {
             setup = session.SetupOf(entry, await reader.ReadAsync(setup.Unit, cancellationToken));
@@ -38,7 +40,8 @@ internal sealed class PrepareAction(RebuildSession session) : IStepAction
             await ClearAsync(host, setup, context.Plan, cancellationToken);
         }
 
-        var (files, placement) = (setup.Files(), new FilePlacement(session.Hosts, context));
+        var files = setup.Files();
+        var placement = new FilePlacement(session.Hosts, context);
         await placement.ReplaceAsync(files, cancellationToken);
         var kept = await placement.AddAsync(setup.NamedFiles(), cancellationToken);
         await host.RequireAsync("reload the units", HostCommand.Shell(ReloadScript), cancellationToken);

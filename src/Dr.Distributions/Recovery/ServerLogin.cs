@@ -19,7 +19,8 @@ internal static class ServerLogin
         CancellationToken cancellationToken
     )
     {
-        var (distribution, first) = (Distribution.Parse(inventory.RequiredDistribution.Name), (DrException?)null);
+        var distribution = Distribution.Parse(inventory.RequiredDistribution.Name);
+        var first = (DrException?)null;
         foreach (var server in inventory.Hosts.Where(host => host.Roles.Contains(RoleNames.Master)))
         {
             try

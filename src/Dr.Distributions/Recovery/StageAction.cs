@@ -31,7 +31,8 @@ internal sealed class StageAction(RebuildSession session, RestoreSource.FromPoin
         }
 
         using var marked = AnonymousFile.Create(context.Folder, "marked");
-        var (sent, mark) = (marked.Content, RestoreMark.FitsInto(keys) ? RestoreMark.Of(context.Plan) : null);
+        var sent = marked.Content;
+        var mark = RestoreMark.FitsInto(keys) ? RestoreMark.Of(context.Plan) : null;
         var revision = keys.Revision + BumpFor(context.Plan);
         if (session.Cluster.Datastore == Datastore.Sqlite)
         {

@@ -40,11 +40,13 @@ internal sealed class TypeComparison(ObjectTypeFacts type, LeakPolicy leaks, Sna
     public void Take(JsonObject served)
     {
         var metadata = served["metadata"];
-        var (space, name) = ((string?)metadata?["namespace"], (string?)metadata?["name"] ?? "");
+        var space = (string?)metadata?["namespace"];
+        var name = (string?)metadata?["name"] ?? "";
         var key = KeyOf(space, name);
         if (_listed.TryGetValue(key, out var listed))
         {
-            var (uid, revision) = ((string?)metadata?["uid"] ?? "", (string?)metadata?["resourceVersion"] ?? "");
+            var uid = (string?)metadata?["uid"] ?? "";
+            var revision = (string?)metadata?["resourceVersion"] ?? "";
             var digest = ObjectExporter.DigestOf(new ObjectName(Resource, space, name), served, leaks);
             _served[key] = Evaluate(key, listed, ObjectState.Of(uid, revision, digest));
         }

@@ -111,7 +111,8 @@ public sealed class SandboxApiServer(Sandbox sandbox, string program, Inventory 
 
     private async Task<string> WriteKubeconfigAsync(string folder, CancellationToken cancellationToken)
     {
-        var (path, tls) = (Path.Combine(folder, "kubeconfig"), Etcd.ClientTls!);
+        var path = Path.Combine(folder, "kubeconfig");
+        var tls = Etcd.ClientTls!;
         var text = $$"""
             apiVersion: v1
             kind: Config

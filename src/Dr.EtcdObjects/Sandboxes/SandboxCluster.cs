@@ -125,8 +125,10 @@ public sealed class SandboxCluster(Sandbox sandbox, string etcd, string apiServe
 
     private string[] Arguments(EtcdInventory inventory)
     {
-        var (member, tls) = (inventory.Members[0], inventory.Tls!);
-        var (clients, peers) = (EtcdPlanner.Text(member.ClientUrl), EtcdPlanner.Text(member.PeerUrl));
+        var member = inventory.Members[0];
+        var tls = inventory.Tls!;
+        var clients = EtcdPlanner.Text(member.ClientUrl);
+        var peers = EtcdPlanner.Text(member.PeerUrl);
         return
         [
             etcd,

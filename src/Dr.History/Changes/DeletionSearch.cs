@@ -33,7 +33,8 @@ internal sealed class DeletionSearch(StoredHistory history, DateTimeOffset since
     {
         var isTable = item.Part != RestoreParts.Objects;
         var isByName = isTable || new ObjectSelection([], [item.Name]).IsByName;
-        var (changes, exists) = (new List<HistoryChange>(), (bool?)null);
+        var changes = new List<HistoryChange>();
+        var exists = (bool?)null;
         await foreach (var (_, found) in history.ReadAsync(item, since, withPatches: false, cancellationToken))
         {
             exists ??= !isByName || found.Present.Values.Any(isNamed => isNamed || isTable);

@@ -27,11 +27,9 @@ public sealed class HistoryListing(StoredHistory history)
         CancellationToken cancellationToken
     )
     {
-        var (until, changes, isKnown) = (
-            new Dictionary<string, DateTimeOffset>(),
-            new List<HistoryChange>(),
-            query is not { Name.Length: > 0 }
-        );
+        var until = new Dictionary<string, DateTimeOffset>();
+        var changes = new List<HistoryChange>();
+        var isKnown = query is not { Name.Length: > 0 };
         foreach (var each in query is null ? Everything() : [query])
         {
             await foreach (

@@ -20,10 +20,8 @@ internal sealed class ItemHistory(ISourceModule module, string query, string scr
     {
         using var start = module.Browse(interval.Start, scratch)!;
         var earlier = await ListAsync(start, interval.Start, cancellationToken);
-        var (present, changes) = (
-            earlier.Values.ToDictionary(item => item.Name, item => item.IsNamed),
-            new List<HistoryChange>()
-        );
+        var present = earlier.Values.ToDictionary(item => item.Name, item => item.IsNamed);
+        var changes = new List<HistoryChange>();
         if (interval.Replay is { } replay)
         {
             var log = new LoggedItems(
@@ -53,10 +51,8 @@ internal sealed class ItemHistory(ISourceModule module, string query, string scr
             .Where(pair => withPatches && pair.Type == ChangeType.Changed)
             .Select(pair => pair.Item.Stored.Key)
             .ToHashSet();
-        var (before, after) = (
-            await start.ReadTextsAsync(keys, cancellationToken),
-            await end.ReadTextsAsync(keys, cancellationToken)
-        );
+        var before = await start.ReadTextsAsync(keys, cancellationToken);
+        var after = await end.ReadTextsAsync(keys, cancellationToken);
         changes.AddRange(
             differing.Select(pair => new HistoryChange(module.Name, pair.Item.Name, pair.Type, interval.Until)
             {

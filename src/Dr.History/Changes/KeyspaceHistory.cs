@@ -29,7 +29,8 @@ internal sealed class KeyspaceHistory(
 
     public async Task<IntervalChanges> ReadAsync(HistoryInterval interval, CancellationToken cancellationToken)
     {
-        var (state, changes) = (await ReadPointAsync(interval.Start, cancellationToken), new List<HistoryChange>());
+        var state = await ReadPointAsync(interval.Start, cancellationToken);
+        var changes = new List<HistoryChange>();
         await foreach (
             var change in interval.Replay is null
                 ? AsyncEnumerable.Empty<KeyChange>()
@@ -47,7 +48,8 @@ internal sealed class KeyspaceHistory(
 
         if (interval.End is { } end)
         {
-            var (earlier, time) = (state, end.Point.StartedAt);
+            var earlier = state;
+            var time = end.Point.StartedAt;
             state = await ReadPointAsync(end, cancellationToken);
             changes.AddRange(
                 earlier

@@ -24,10 +24,8 @@ internal sealed class LoggedItems(
             logged = logged with { Name = query };
         }
 
-        var (name, isRestore) = (
-            logged.Name,
-            logged is { IsDuringRestore: true, IsRenamed: true, Type: ChangeType.Created }
-        );
+        var name = logged.Name;
+        var isRestore = logged is { IsDuringRestore: true, IsRenamed: true, Type: ChangeType.Created };
         if (!PointItem.IsBelow(name, query, '.') || (logged.Cascade is not null && !present.ContainsKey(name)))
         {
             return;

@@ -38,7 +38,8 @@ public sealed class ObjectPatches(PointSandbox sandbox, IProgress<RunEvent> prog
             return "(no patch: the API server of the sandbox cannot read this object)";
         }
 
-        var (before, after) = (TextOf(old), TextOf(current));
+        var before = TextOf(old);
+        var after = TextOf(current);
         return before == after ? null : PointDiff.Patch(before, after, change.Name);
 
         string TextOf(byte[] json) => ObjectText.Of(change.Versions!.Name, ServedJson.Read(json));

@@ -31,7 +31,8 @@ public sealed class StateChoice(
     /// <param name="source">A source whose changes may be followed.</param>
     public async Task CatchUpAsync(string source, CancellationToken cancellationToken)
     {
-        var (now, timeout) = (clock.GetUtcNow(), continuous.CatchUpTimeout);
+        var now = clock.GetUtcNow();
+        var timeout = continuous.CatchUpTimeout;
         var chain = (await points.Segments.OutlineAsync(source, cancellationToken)).LastOrDefault();
         var last = chain is null
             ? null
@@ -43,7 +44,8 @@ public sealed class StateChoice(
 
         note($"waiting until the newest changes of {source} are stored");
         // The clock of the service's machine may differ. Its second confirmation from now began after now in any case.
-        var (confirmed, present) = (0, now);
+        var confirmed = 0;
+        var present = now;
         var poll = new Poll(
             clock,
             last.Replica is null ? timeout : timeout + s_replicaTimeout,
@@ -185,7 +187,8 @@ public sealed class StateChoice(
 
     private static SourceMoment MomentOf(RestoreSource.FromPoint source, string part, string? shortfall)
     {
-        var (ofPoint, chosen) = (SourceMoment.ForPoint(part, source.Point), source.Moments.GetValueOrDefault(part));
+        var ofPoint = SourceMoment.ForPoint(part, source.Point);
+        var chosen = source.Moments.GetValueOrDefault(part);
         shortfall ??= source.Replays.ContainsKey(part) ? null : ofPoint.Shortfall;
         if (chosen?.ExactItems is null)
         {

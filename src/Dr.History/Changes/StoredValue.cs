@@ -141,7 +141,8 @@ internal sealed record StoredValue(UInt128 Fingerprint)
     // The envelope is runtime.Unknown: the type in field 1, and the object in field 2. Field 1 of an object is its ObjectMeta.
     private static StoredValue? OfProtobuf(ReadOnlySpan<byte> envelope)
     {
-        var (version, kind) = (Text(Field(Field(envelope, 1), 1)), Text(Field(Field(envelope, 1), 2)));
+        var version = Text(Field(Field(envelope, 1), 1));
+        var kind = Text(Field(Field(envelope, 1), 2));
         var metadata = Field(Field(envelope, 2), 1);
         var hash = new XxHash128();
         for (var fields = new ProtobufScan(Field(envelope, 2)); fields.MoveNext(); )
@@ -181,7 +182,9 @@ internal sealed record StoredValue(UInt128 Fingerprint)
     // 11 is a label, 12 an annotation and 13 an owner reference, whose field 6 says that the owner is the controller.
     private static JsonObject OutlineOf(ReadOnlySpan<byte> metadata)
     {
-        var (labels, annotations, owners) = (new JsonObject(), new JsonObject(), new JsonArray());
+        var labels = new JsonObject();
+        var annotations = new JsonObject();
+        var owners = new JsonArray();
         for (var fields = new ProtobufScan(metadata); fields.MoveNext(); )
         {
             var first = fields.Field is 11 or 12 or 13 ? Text(Field(fields.Bytes, 1)) : "";

@@ -44,7 +44,8 @@ internal static class TableDeletions
     // Deletions in quick succession, with no other change between them, are one candidate.
     private static List<Candidate> CandidatesIn(List<HistoryChange> changes)
     {
-        var (candidates, later) = (new List<Candidate>(), changes.Sum(change => change.Rows ?? 0));
+        var candidates = new List<Candidate>();
+        var later = changes.Sum(change => change.Rows ?? 0);
         for (var (at, end) = (0, 1); at < changes.Count; (at, end) = (end, end + 1))
         {
             while (end < changes.Count && DeletionSearch.Continues(changes[end - 1], changes[end]))

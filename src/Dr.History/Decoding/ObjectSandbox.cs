@@ -124,9 +124,11 @@ internal sealed class ObjectSandbox(Func<Task<Sandbox>> open, ClusterOptions opt
     /// <returns>The encryption keys of all values.</returns>
     private async Task<HashSet<string>> LoadAsync(RestoreSource.FromPoint source, CancellationToken cancellationToken)
     {
-        var (scratch, etcd) = ((await open()).Folder, _etcd ??= StartEtcdAsync());
+        var scratch = (await open()).Folder;
+        var etcd = _etcd ??= StartEtcdAsync();
         using var spool = new ValueSpool(scratch);
-        var (values, keys) = (new List<(string Key, ValueSpool.Place Place)>(), new HashSet<string>());
+        var values = new List<(string Key, ValueSpool.Place Place)>();
+        var keys = new HashSet<string>();
         await KeyHistory.ReadReplayedAsync(
             source,
             scratch,

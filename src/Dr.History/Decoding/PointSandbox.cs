@@ -213,7 +213,9 @@ public sealed class PointSandbox(DrConfiguration configuration, ClusterOptions c
         CancellationToken cancellationToken
     )
     {
-        var (clock, random, silent) = (environment.Clock, environment.Random, new Progress<RunEvent>());
+        var clock = environment.Clock;
+        var random = environment.Random;
+        var silent = new Progress<RunEvent>();
         var store = new FileSystemObjectStore(
             new FileSystemStoreOptions { Root = sandbox.NewFolder($"{source.Name}-point") },
             clock,

@@ -47,10 +47,8 @@ internal sealed class StoredObjects(ObjectSandbox sandbox, string scratch)
         CancellationToken cancellationToken
     )
     {
-        var (sources, values) = (
-            new List<RestoreSource.FromPoint>(),
-            new List<(ObjectVersion Version, byte[] Value)>()
-        );
+        var sources = new List<RestoreSource.FromPoint>();
+        var values = new List<(ObjectVersion Version, byte[] Value)>();
         foreach (var ofPoint in versions.GroupBy(version => version.Point))
         {
             var source = new RestoreSource.FromPoint(
@@ -108,7 +106,9 @@ internal sealed class StoredObjects(ObjectSandbox sandbox, string scratch)
         CancellationToken cancellationToken
     )
     {
-        var (values, keys, kubeSystem) = (new List<EncodedObject>(), new HashSet<string>(), (byte[]?)null);
+        var values = new List<EncodedObject>();
+        var keys = new HashSet<string>();
+        var kubeSystem = (byte[]?)null;
         await KeyHistory.ReadReplayedAsync(
             source,
             scratch,

@@ -188,10 +188,8 @@ internal sealed class MistakeSearch(Timeline timeline, int item, ObjectSelection
             }
 
             var (first, second) = root.Order < edge.Order ? (root, edge) : (edge, root);
-            var (isQuick, isLate) = (
-                second.Time - first.Time <= s_sameCommand,
-                first.Start.IsLate || second.Start.IsLate
-            );
+            var isQuick = second.Time - first.Time <= s_sameCommand;
+            var isLate = first.Start.IsLate || second.Start.IsLate;
             if (!inScope.Contains(root))
             {
                 // What `helm uninstall` deletes follows from its mark. An object of a release in another namespace has gone with that.

@@ -145,7 +145,8 @@ public sealed class ObjectResolution : IDisposable
             return null;
         }
 
-        var (isNamed, end) = (_timeline is null, source.Replays.GetValueOrDefault(RestoreParts.Etcd)?.End);
+        var isNamed = _timeline is null;
+        var end = source.Replays.GetValueOrDefault(RestoreParts.Etcd)?.End;
         if (isNamed)
         {
             await ReadFromAsync(source, cancellationToken);
@@ -161,7 +162,8 @@ public sealed class ObjectResolution : IDisposable
             return null;
         }
 
-        var (timeline, choice) = (_timeline!, new ObjectChoice(_timeline!, IsCopy));
+        var timeline = _timeline!;
+        var choice = new ObjectChoice(_timeline!, IsCopy);
         foreach (var (item, mistake) in _mistakes.Index().OrderBy(pair => pair.Item is null))
         {
             if (mistake is not null)

@@ -47,7 +47,8 @@ internal sealed class ResolvedList(ObjectChoice choice, StateDecoder decoder, Ob
 
     private void Add(Chosen chosen, ObjectRules rules)
     {
-        var (state, isWanted) = (chosen.State, chosen.Role is ObjectRole.Selected or ObjectRole.Related);
+        var state = chosen.State;
+        var isWanted = chosen.Role is ObjectRole.Selected or ObjectRole.Related;
         if (decoder.Find(state) is not { } content)
         {
             if (isWanted && state.Name.Type == ApiTypes.Secrets && state.Facts!.Lock is { } key)

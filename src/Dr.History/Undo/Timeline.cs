@@ -89,7 +89,8 @@ internal sealed class Timeline
 
     private List<Removal> Follow(List<ObjectState> states)
     {
-        var (removals, born) = (new List<Removal>(), states[0]);
+        var removals = new List<Removal>();
+        var born = states[0];
         if (states[0] is { Order: 0, IsAlive: false })
         {
             removals.Add(new(born, born, born) { End = born.Facts!.Record is { Status: "uninstalled" } ? born : null });

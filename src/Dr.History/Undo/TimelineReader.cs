@@ -51,7 +51,8 @@ internal sealed class TimelineReader(
             start = await ReadPointAsync(interval, interval.Start, cancellationToken);
         }
 
-        var (current, changes) = (start.ToDictionary(state => state.Key), new List<ObjectState>());
+        var current = start.ToDictionary(state => state.Key);
+        var changes = new List<ObjectState>();
         if (interval.Replay is { } replay)
         {
             await foreach (
@@ -113,7 +114,8 @@ internal sealed class TimelineReader(
         HistoryInterval interval
     )
     {
-        var (time, present) = (interval.End!.Point.StartedAt, later.ToDictionary(state => state.Key));
+        var time = interval.End!.Point.StartedAt;
+        var present = later.ToDictionary(state => state.Key);
         return
         [
             .. from state in earlier.Values

@@ -41,7 +41,8 @@ public sealed class ChildProcess(IReadOnlyList<string> arguments, TimeProvider c
         using var process = Start();
         using var late = new CancellationTokenSource(Timeout, clock);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, late.Token);
-        var (output, error) = (new BoundedText(OutputLimit), new BoundedText(OutputLimit));
+        var output = new BoundedText(OutputLimit);
+        var error = new BoundedText(OutputLimit);
         var results = Output is null
             ? output.ReadAsync(process.StandardOutput.BaseStream)
             : process.StandardOutput.BaseStream.CopyToAsync(Output, stop.Token);

@@ -86,7 +86,8 @@ public sealed class ClientCertificates(TimeProvider clock, IRandomSource random)
         var signer = rsa is null
             ? X509SignatureGenerator.CreateForECDsa(ecdsa!)
             : X509SignatureGenerator.CreateForRSA(rsa, RSASignaturePadding.Pkcs1);
-        var (now, end) = (clock.GetUtcNow(), new DateTimeOffset(issuer.NotAfter.ToUniversalTime()));
+        var now = clock.GetUtcNow();
+        var end = new DateTimeOffset(issuer.NotAfter.ToUniversalTime());
         return request.Create(
             issuer.SubjectName,
             signer,

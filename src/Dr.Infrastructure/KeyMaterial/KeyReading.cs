@@ -47,7 +47,8 @@ public static partial class KeyReading
         }
 
         // In YAML, every line needs the indent of the first.
-        var (before, after) = (text[..place.Start], text[place.End..]);
+        var before = text[..place.Start];
+        var after = text[place.End..];
         var line = before[(before.LastIndexOf('\n') + 1)..];
         var indent = line[..^line.TrimStart().Length];
         var lines = pem.Replace("\n", $"\n{indent}", StringComparison.Ordinal);

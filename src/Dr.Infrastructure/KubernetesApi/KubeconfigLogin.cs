@@ -42,7 +42,8 @@ internal sealed class KubeconfigLogin
             ? throw Failure(file, "it has no current context", $"name one of its contexts: {known}")
             : (content.Contexts ?? []).FirstOrDefault(context => context.Name == name)?.ContextDetails
                 ?? throw Failure(file, $"it has no context '{name}'", $"name one of its contexts: {known}");
-        var (proxy, tokenFile) = (extras.ProxyOf(details.Cluster ?? ""), extras.TokenFileOf(details.User ?? ""));
+        var proxy = extras.ProxyOf(details.Cluster ?? "");
+        var tokenFile = extras.TokenFileOf(details.User ?? "");
         var login = new KubeconfigLogin(file, name, proxy, tokenFile, clock);
         var cluster = (content.Clusters ?? []).FirstOrDefault(entry => entry.Name == details.Cluster)?.ClusterEndpoint;
         var user = (content.Users ?? []).FirstOrDefault(entry => entry.Name == details.User)?.UserCredentials;

@@ -25,7 +25,8 @@ internal static class PemFiles
             () => X509Certificate2.CreateFromPem(certificatePem, keyPem)
         );
         var now = clock.GetUtcNow().UtcDateTime;
-        var (from, until) = (certificate.NotBefore.ToUniversalTime(), certificate.NotAfter.ToUniversalTime());
+        var from = certificate.NotBefore.ToUniversalTime();
+        var until = certificate.NotAfter.ToUniversalTime();
         return now < from || now > until
             ? throw Failure("client certificate", place, $"it is valid from {from:u} to {until:u} only")
             : (certificate, Many(certificatePem));

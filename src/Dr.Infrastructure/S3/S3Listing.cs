@@ -41,7 +41,8 @@ internal sealed class S3Listing(S3Requests requests)
     public async Task<ObjectPage?> FindPageAsync(string prefix, string after, CancellationToken cancellationToken)
     {
         var page = await PageAsync(prefix, after, null, cancellationToken);
-        var (items, isLast) = (page.S3Objects ?? [], page.IsTruncated != true);
+        var items = page.S3Objects ?? [];
+        var isLast = page.IsTruncated != true;
         var isOrdered = items
             .Select(item => item.Key)
             .Prepend(after)

@@ -116,13 +116,8 @@ public sealed record S3StoreOptions : IStoreSettings
 
     public IObjectStore Open(ProgramEnvironment environment, StoreLimits? limits)
     {
-        var (ca, retry) = (
-            Ca ?? environment.Variable("AWS_CA_BUNDLE"),
-            Retry with
-            {
-                OnRetry = environment.OnStoreRetry,
-            }
-        );
+        var ca = Ca ?? environment.Variable("AWS_CA_BUNDLE");
+        var retry = Retry with { OnRetry = environment.OnStoreRetry };
         return new S3ObjectStore(this with { Ca = ca, Retry = retry }, environment.Clock, environment.Random)
         {
             Limits = limits,

@@ -57,7 +57,8 @@ public static class YamlFile
     private static string ReadBounded(string path)
     {
         using var reader = new StreamReader(path);
-        var (text, buffer) = (new StringBuilder(), new char[16 * 1024]);
+        var text = new StringBuilder();
+        var buffer = new char[16 * 1024];
         while (text.Length <= YamlLimits.MaxCharacters && reader.Read(buffer) is > 0 and var count)
         {
             text.Append(buffer, 0, count);

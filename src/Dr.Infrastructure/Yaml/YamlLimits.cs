@@ -17,7 +17,8 @@ internal static class YamlLimits
     {
         var anchors = new Dictionary<AnchorName, Extent>();
         var open = new Stack<(AnchorName Anchor, int NodesBefore, int Deepest)>();
-        var (nodes, deepest) = (0, 0);
+        var nodes = 0;
+        var deepest = 0;
         while (parser.MoveNext())
         {
             switch (parser.Current)

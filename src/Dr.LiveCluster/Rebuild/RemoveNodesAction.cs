@@ -95,7 +95,8 @@ public sealed class RemoveNodesAction(string name, IRebuiltCluster cluster) : IS
         CancellationToken cancellationToken
     )
     {
-        var (file, pods) = (Path.Combine(context.Folder, ReportName), new List<JsonObject>());
+        var file = Path.Combine(context.Folder, ReportName);
+        var pods = new List<JsonObject>();
         var findings = (context.Before?.Findings ?? [])
             .Where(finding => finding.Code != Codes.Kubeadm.NodeDisconnected)
             .ToList();

@@ -17,7 +17,8 @@ internal static class UnrestoredVolumes
         CancellationToken cancellationToken
     )
     {
-        var (plan, restored) = (context.Plan, IRestoredVolumes.In(context));
+        var plan = context.Plan;
+        var restored = IRestoredVolumes.In(context);
         // why: replacing a control plane affects only the volumes on that machine
         var findings = await api.ListAsync(
             ApiTypes.Volumes,

@@ -59,11 +59,10 @@ public sealed class VerifyClusterAction(string name, IRebuiltCluster cluster) : 
         CancellationToken cancellationToken
     )
     {
-        var (expected, running) = (cluster.Expect(context), new RunningPods(api));
-        var (poll, stuck) = (
-            new Poll(api.Clock, cluster.ReadyTimeout) { Progress = context.Report },
-            new Poll(api.Clock, s_settle)
-        );
+        var expected = cluster.Expect(context);
+        var running = new RunningPods(api);
+        var poll = new Poll(api.Clock, cluster.ReadyTimeout) { Progress = context.Report };
+        var stuck = new Poll(api.Clock, s_settle);
         return await poll.UntilAsync(
             () => ReadAsync(api, context.Plan, expected, running, cancellationToken),
             IsFinal,

@@ -37,11 +37,9 @@ public static class BlockedWorkloads
 
     private static string OwnerOf(JsonNode? involved)
     {
-        var (kind, space, name) = (
-            involved.TextAt("kind"),
-            involved.TextAt("namespace"),
-            involved.TextAt("name") ?? ""
-        );
+        var kind = involved.TextAt("kind");
+        var space = involved.TextAt("namespace");
+        var name = involved.TextAt("name") ?? "";
         return kind == "ReplicaSet" && name.LastIndexOf('-') is > 0 and var hash
             ? $"Deployment/{space}/{name[..hash]}"
             : $"{kind}/{space}/{name}";

@@ -34,7 +34,9 @@ public sealed record Workload(string Name, long Desired, long Ready)
     {
         var owner = pod.ListAt("metadata", "ownerReferences")
             .FirstOrDefault(reference => reference.IsTrueAt("controller"));
-        var (kind, space, name) = (owner.TextAt("kind"), pod.TextAt("metadata", "namespace"), owner.TextAt("name"));
+        var kind = owner.TextAt("kind");
+        var space = pod.TextAt("metadata", "namespace");
+        var name = owner.TextAt("name");
         // A Deployment names its ReplicaSets after itself and the hash of the pod template.
         return name is null ? null
             : kind == "ReplicaSet" && name.EndsWith($"-{pod.Label("pod-template-hash")}", StringComparison.Ordinal)

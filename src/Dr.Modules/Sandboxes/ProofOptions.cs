@@ -41,7 +41,8 @@ public sealed record ProofOptions
 
     public static ProofOptions Bind(YamlSection section, IEnumerable<PartDefinition> parts)
     {
-        var (defaults, optional) = (new ProofOptions(), parts.Where(part => part.ProofPrograms is not null).ToList());
+        var defaults = new ProofOptions();
+        var optional = parts.Where(part => part.ProofPrograms is not null).ToList();
         var names = optional.ConvertAll(part => part.Name);
         var wanted = section.Values("parts", YamlValues.OneOf(names));
         var binaries = section.SectionOrEmpty("binaries");

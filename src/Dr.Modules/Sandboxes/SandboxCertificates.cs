@@ -73,7 +73,8 @@ public sealed record SandboxCertificates(TlsFiles Server, TlsFiles Client)
         var serial = new byte[16];
         random.Fill(serial);
         serial[0] &= 0x7F;
-        var (from, until) = (new DateTimeOffset(authority.NotBefore), new DateTimeOffset(authority.NotAfter));
+        var from = new DateTimeOffset(authority.NotBefore);
+        var until = new DateTimeOffset(authority.NotAfter);
         using var certificate = request.Create(authority, from, until, serial);
         var files = new TlsFiles(ca, $"{file}.pem", $"{file}.key");
         Write(files.Certificate, certificate.ExportCertificatePem());

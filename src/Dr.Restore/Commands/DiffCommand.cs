@@ -45,7 +45,8 @@ internal sealed class DiffCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var (path, after) = (_browse.PathOf(invocation, invocation.Value(_item)), invocation.Required(_after));
+        var path = _browse.PathOf(invocation, invocation.Value(_item));
+        var after = invocation.Required(_after);
         if (after == PointDiff.Live && _browse.HasMoment(invocation))
         {
             throw new DrException(

@@ -62,11 +62,9 @@ internal sealed class InventoryCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var (controlPlanes, workers, etcd) = (
-            invocation.Value(_controlPlanes) ?? [],
-            invocation.Value(_workers) ?? [],
-            invocation.Value(_etcd) ?? []
-        );
+        var controlPlanes = invocation.Value(_controlPlanes) ?? [];
+        var workers = invocation.Value(_workers) ?? [];
+        var etcd = invocation.Value(_etcd) ?? [];
         var isEtcdAlone = controlPlanes.Count == 0;
         if (isEtcdAlone && (etcd.Count == 0 || workers.Count > 0))
         {

@@ -53,7 +53,8 @@ internal sealed class ItemArguments
     /// <summary>The items as they were typed. The names of objects are still to be completed.</summary>
     public IReadOnlyList<ItemPath> Read(Invocation invocation)
     {
-        var (words, parts) = (invocation.Value(_what) ?? [], SourceModules.SourceNames(invocation.ProgramEnvironment));
+        var words = invocation.Value(_what) ?? [];
+        var parts = SourceModules.SourceNames(invocation.ProgramEnvironment);
         if (
             words is [PointSelector.Latest or PointSelector.LatestProven or PointSelector.Previous, ..]
             || (words is [var first, ..] && RecoveryPointId.TryParse(first, out _))

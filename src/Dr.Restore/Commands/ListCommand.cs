@@ -32,7 +32,8 @@ internal sealed class ListCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var (configuration, environment) = (invocation.ReadConfiguration(), invocation.ProgramEnvironment);
+        var configuration = invocation.ReadConfiguration();
+        var environment = invocation.ProgramEnvironment;
         var cluster = configuration.Cluster(invocation.Value(_cluster));
         using var points = new ConfiguredPoints(configuration, cluster, environment);
         var cache = new ListCache(configuration.StoreState, points, invocation.Clock);

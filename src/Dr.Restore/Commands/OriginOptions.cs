@@ -92,7 +92,8 @@ internal sealed class OriginOptions
         CancellationToken cancellationToken
     )
     {
-        var (point, file) = (invocation.Value(_point), invocation.PathOf(_fromFile));
+        var point = invocation.Value(_point);
+        var file = invocation.PathOf(_fromFile);
         var moment = ReadMoment(invocation);
         return invocation.Value(_fromSurvivors)
             ? FromSurvivorsAsync(invocation, composition, inventory, point ?? file, cancellationToken)

@@ -141,7 +141,8 @@ internal sealed class RestoreCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var (items, moment) = (_what.Read(invocation), _moment.Read(invocation));
+        var items = _what.Read(invocation);
+        var moment = _moment.Read(invocation);
         RefuseConflicts(invocation, moment);
         if (!invocation.Value(_dryRun))
         {

@@ -156,7 +156,8 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         var configuration = invocation.ReadConfiguration();
         var isTarget = configuration.Clusters.Any(known => known.Name == target);
         var name = cluster ?? (isTarget ? target.ToString() : null);
-        var (points, sandbox) = (Points.Of(invocation, name), SandboxOf(name));
+        var points = Points.Of(invocation, name);
+        var sandbox = SandboxOf(name);
         try
         {
             var source = await (

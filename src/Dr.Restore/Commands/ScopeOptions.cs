@@ -64,11 +64,9 @@ internal sealed class ScopeOptions
     /// <exception cref="DrException">An option selects from a part that would not be restored (<see cref="ErrorCode.Usage"/>).</exception>
     public (Inventory Inventory, IReadOnlyList<string> Only) Apply(Invocation invocation, Inventory inventory)
     {
-        var (only, select, tables) = (
-            invocation.Value(_only) ?? [],
-            Selections(invocation),
-            invocation.Value(_table) ?? []
-        );
+        var only = invocation.Value(_only) ?? [];
+        var select = Selections(invocation);
+        var tables = invocation.Value(_table) ?? [];
         var implied = new List<string>();
         (inventory, select) = Narrow(invocation, inventory, only, select);
         if (select.Count > 0 || invocation.Value(_withSecrets))

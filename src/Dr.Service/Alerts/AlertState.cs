@@ -37,12 +37,10 @@ internal sealed record AlertState
     public AlertState With(ClusterProtection protection)
     {
         var cluster = protection.Cluster.ToString();
+        var outages = Outages;
         // A job that failed here may since have succeeded on another machine or in a manual run.
-        var (outages, seen) = (
-            Outages,
-            Seen.Where(entry => !entry.Value.IsTakenOver(entry.Key, protection))
-                .ToDictionary(entry => entry.Key, entry => entry.Value.After(entry.Key, protection))
-        );
+        var seen = Seen.Where(entry => !entry.Value.IsTakenOver(entry.Key, protection))
+            .ToDictionary(entry => entry.Key, entry => entry.Value.After(entry.Key, protection));
         if (Outages.GetValueOrDefault(cluster) is { Ended: null } lasting)
         {
             var outage = lasting with { Ended = protection.At };

@@ -47,7 +47,8 @@ internal sealed class KitCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var (configuration, environment) = (invocation.ReadConfiguration(), invocation.ProgramEnvironment);
+        var configuration = invocation.ReadConfiguration();
+        var environment = invocation.ProgramEnvironment;
         var named = invocation.PathOf(_to) ?? Path.GetDirectoryName(configuration.File)!;
         var file = Directory.Exists(named) ? Path.Combine(named, RescueKit.Name) : named;
 

@@ -45,7 +45,8 @@ internal sealed class ToolsCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var (configuration, environment) = (invocation.ReadConfiguration(), invocation.ProgramEnvironment);
+        var configuration = invocation.ReadConfiguration();
+        var environment = invocation.ProgramEnvironment;
         var cluster = configuration.Cluster(invocation.Value(_cluster));
         IReadOnlyList<Finding> findings = [];
         if (invocation.Value(_action) == Fetch)

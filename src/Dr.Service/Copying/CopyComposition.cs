@@ -34,7 +34,8 @@ internal sealed class CopyComposition : IDisposable
         _trusted = _keys.ReadTrusted();
         _source = ConfiguredStore.OpenReader(from.Store, environment);
         _target = ConfiguredStore.Open(to.Store, environment);
-        var (read, written) = (new StoreLayout(from.Store.Prefix, cluster), new StoreLayout(to.Store.Prefix, cluster));
+        var read = new StoreLayout(from.Store.Prefix, cluster);
+        var written = new StoreLayout(to.Store.Prefix, cluster);
         var objects = new ObjectCopier(_source, read, _target, written, _trusted, progress)
         {
             Clock = environment.Clock,

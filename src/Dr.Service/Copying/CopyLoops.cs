@@ -195,7 +195,8 @@ internal sealed class CopyLoops(
 
     private async Task CopySegmentsAsync(CopyComposition composition, CancellationToken cancellationToken)
     {
-        var (copier, startedAt) = (composition.Segments, Clock.GetTimestamp());
+        var copier = composition.Segments;
+        var startedAt = Clock.GetTimestamp();
         var hasFailed = tracker
             .Of(Cluster)
             .Any(status => status.Name == copy.StoreName && status.Segments.Failure is not null);

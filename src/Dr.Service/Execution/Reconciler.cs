@@ -139,7 +139,8 @@ internal sealed class Reconciler(
     private IEnumerable<JobItem> DueFor(ClusterOptions cluster, ClusterProtection seen)
     {
         var times = ClusterTimes.Of(cluster);
-        var (lastBackup, lastProof) = (times.Backup?.Last(seen.At), times.Proof?.Last(seen.At));
+        var lastBackup = times.Backup?.Last(seen.At);
+        var lastProof = times.Proof?.Last(seen.At);
         if (
             WrittenKit.Find(configuration)?.ContinuedAt is { } continued
             && continued > lastBackup

@@ -149,10 +149,8 @@ internal sealed class FollowService(
         _polled[cluster] = Clock.GetUtcNow();
         try
         {
-            var (segments, points) = (
-                catalogs.SegmentsOf(cluster),
-                (await catalogs.Of(cluster).ListAsync(cancellationToken)).UsableSince()
-            );
+            var segments = catalogs.SegmentsOf(cluster);
+            var points = (await catalogs.Of(cluster).ListAsync(cancellationToken)).UsableSince();
             foreach (var source in tracker.Of(cluster).Select(status => status.Source))
             {
                 // An update of the listing does not show a loss inside a chain.

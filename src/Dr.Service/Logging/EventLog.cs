@@ -15,7 +15,8 @@ internal sealed class EventLog(ILogger<EventLog> logger) : IJobObserver, IProtec
     {
         var work = outcome.Item.ToString();
         var seconds = Math.Round((outcome.EndedAt - outcome.StartedAt).TotalSeconds, 1);
-        var (text, hint) = (TextOf(outcome.Result), outcome.Result.Hint);
+        var text = TextOf(outcome.Result);
+        var hint = outcome.Result.Hint;
         switch (outcome.Result.Code)
         {
             case null:

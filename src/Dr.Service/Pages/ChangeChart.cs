@@ -21,8 +21,10 @@ internal static class ChangeChart
             return Html.None;
         }
 
-        var (from, until) = (segments.Min(segment => segment.Time), segments.Max(segment => segment.Time));
-        var (width, bytes) = ((until - from + TimeSpan.FromSeconds(1)) / Bars, new long[Bars]);
+        var from = segments.Min(segment => segment.Time);
+        var until = segments.Max(segment => segment.Time);
+        var width = (until - from + TimeSpan.FromSeconds(1)) / Bars;
+        var bytes = new long[Bars];
         // The smallest segment is little more than a header, which all have.
         var header = segments.Min(segment => segment.Size);
         segments.ForEach(segment => bytes[(int)((segment.Time - from) / width)] += segment.Size - header);

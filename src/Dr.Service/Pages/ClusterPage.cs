@@ -17,7 +17,8 @@ internal static class ClusterPage
 
     public static Html Of(ClusterStatus cluster, IReadOnlyList<KeptPoint> kept, bool all, Html actions)
     {
-        var (points, findings) = (cluster.Points, cluster.Protection?.Findings ?? []);
+        var points = cluster.Points;
+        var findings = cluster.Protection?.Findings ?? [];
         // A partial point is also a degraded one.
         findings =
         [

@@ -38,11 +38,10 @@ internal sealed class VerifyJob(DrConfiguration configuration, ProgramEnvironmen
         using var recorder = new ProofRecorder(configuration, points.Layout, ServiceIdentity.Name, environment);
         var listing = await ReadAllAsync(points, cluster.Name, cancellationToken);
         // Archived points have their own finding.
-        var (left, now) = (
-            listing.Points.Where((entry, index) => index == 0 || entry.Archived is null).ToList(),
-            environment.Clock.GetUtcNow()
-        );
-        var (reports, unread) = (new List<VerificationReport>(), new List<Finding>());
+        var left = listing.Points.Where((entry, index) => index == 0 || entry.Archived is null).ToList();
+        var now = environment.Clock.GetUtcNow();
+        var reports = new List<VerificationReport>();
+        var unread = new List<Finding>();
         var inVain = 0;
         while (inVain < MaxFailedAttempts && Next(cluster, left, reports, now) is { } entry)
         {

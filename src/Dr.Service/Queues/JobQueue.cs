@@ -166,7 +166,9 @@ internal sealed class JobQueue(
 
     private bool Put(IStorageConnection connection, JobItem item, TimeSpan wait)
     {
-        var (kind, cluster, dueAt) = (item.Kind.StoredName(), item.Cluster.ToString(), item.DueAt);
+        var kind = item.Kind.StoredName();
+        var cluster = item.Cluster.ToString();
+        var dueAt = item.DueAt;
         var queue = QueueOf(item);
         var last = LastOf(connection, item);
         var id = client.Create<WorkJob>(

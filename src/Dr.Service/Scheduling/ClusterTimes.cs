@@ -43,7 +43,8 @@ internal sealed record ClusterTimes(
     /// <returns>Null if only an instance with a newer dr.yaml has this schedule. That instance finds the due job from the store.</returns>
     public static JobItem? WorkOf(TriggerKey trigger, DateTimeOffset fired, DrConfiguration configuration)
     {
-        var (name, kind) = (ClusterName.Parse(trigger.Group), JobKindNames.Parse(trigger.Name));
+        var name = ClusterName.Parse(trigger.Group);
+        var kind = JobKindNames.Parse(trigger.Name);
         var cluster = configuration.Clusters.FirstOrDefault(cluster => cluster.Name == name);
         var times = cluster is null ? null : Of(cluster).All.FirstOrDefault(pair => pair.Kind == kind).Times;
         // Checks and prunes leave no record in the store, so they would be lost.

@@ -25,7 +25,8 @@ internal sealed class RunMetrics : IJobObserver
 
     public void Ended(JobOutcome outcome)
     {
-        var (cluster, kind) = (outcome.Item.Cluster, outcome.Item.Kind);
+        var cluster = outcome.Item.Cluster;
+        var kind = outcome.Item.Kind;
         _took[(cluster, kind)] = outcome.EndedAt - outcome.StartedAt;
         _runs.Add(1, [.. Tags.Of(cluster, kind), new("outcome", OutcomeOf(outcome.Result.Code))]);
     }

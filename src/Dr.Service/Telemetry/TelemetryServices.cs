@@ -67,7 +67,8 @@ internal static class TelemetryServices
     {
         var factory = provider.GetRequiredService<IMeterFactory>();
         var clusters = provider.GetRequiredService<DrConfiguration>().Clusters.Count;
-        var (counters, gauges) = (Limited(clusters * s_kinds * Outcomes), Limited(clusters * s_kinds));
+        var counters = Limited(clusters * s_kinds * Outcomes);
+        var gauges = Limited(clusters * s_kinds);
         metrics.AddView(instrument =>
             !ReferenceEquals(instrument.Meter.Scope, factory) ? MetricStreamConfiguration.Drop
             : instrument is Counter<long> ? counters

@@ -64,7 +64,8 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, ProgramEnvi
     )
     {
         var reach = new RestoreReach(configuration, cluster, environment);
-        var (starts, listed) = (reach.StartsIn(seen), _changes.GetValueOrDefault(cluster.Name));
+        var starts = reach.StartsIn(seen);
+        var listed = _changes.GetValueOrDefault(cluster.Name);
         if (listed is null || seen.At - listed.At >= s_listChangesEvery || !listed.Starts.SequenceEqual(starts))
         {
             var runs = cluster.Continuous is null

@@ -62,7 +62,8 @@ internal sealed class FailureHistory(DrConfiguration configuration, TimeProvider
     )
     {
         var last = before.Count > 0 ? before[0] : null;
-        var (cause, hint) = (StepLog.Shorten(outcome.Result.Text), outcome.Result.Hint);
+        var cause = StepLog.Shorten(outcome.Result.Text);
+        var hint = outcome.Result.Hint;
         var failure = new FailedBackup(
             (last?.Number ?? 0) + 1,
             1,

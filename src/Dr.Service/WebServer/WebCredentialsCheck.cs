@@ -19,7 +19,8 @@ internal static class WebCredentialsCheck
         ProgramEnvironment environment
     )
     {
-        var (service, here) = (configuration.Service, Environment.MachineName);
+        var service = configuration.Service;
+        var here = Environment.MachineName;
         var certificate = service.Tls is { } tls
             ? Try(
                 Codes.Keys.Page,

@@ -161,7 +161,8 @@ public sealed class DiscoverySetup(
     /// <returns>Why the new login does not work; null if it does.</returns>
     private async Task<string?> TryEtcdAsync(DrConfiguration configuration, CancellationToken cancellationToken)
     {
-        var (cluster, quiet) = (configuration.Clusters[0], new Progress<RunEvent>());
+        var cluster = configuration.Clusters[0];
+        var quiet = new Progress<RunEvent>();
         var list = new CheckList(quiet);
         foreach (var source in cluster.Sources.Where(source => source.Name == RestoreParts.Etcd))
         {

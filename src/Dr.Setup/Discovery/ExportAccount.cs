@@ -36,7 +36,8 @@ internal static class ExportAccount
         var plan = await TypePlan.DiscoverAsync(api, cancellationToken);
         foreach (var document in ExportRole.Documents(plan.Types.UnionBy(ClusterStorage.Types, type => type.Name)))
         {
-            var (apiVersion, kind) = (document.TextAt("apiVersion")!, document.TextAt("kind")!);
+            var apiVersion = document.TextAt("apiVersion")!;
+            var kind = document.TextAt("kind")!;
             var type = new ResourceType(
                 ResourceType.GroupOf(apiVersion),
                 "v1",

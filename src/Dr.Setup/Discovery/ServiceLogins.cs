@@ -24,7 +24,9 @@ internal sealed class ServiceLogins(LocalHost here, SshAccess ssh, TimeProvider 
     )
     {
         var key = (await File.ReadAllTextAsync($"{Folder}/id_ed25519.pub", cancellationToken)).Trim();
-        var (gaps, blocks, knownHosts) = (new List<string>(), new List<string>(), new HashSet<string>());
+        var gaps = new List<string>();
+        var blocks = new List<string>();
+        var knownHosts = new HashSet<string>();
         foreach (var addresses in machines)
         {
             if (await AuthorizeAsync(addresses, key, cancellationToken) is { } failure)

@@ -110,7 +110,8 @@ internal static class InventoryText
         IReadOnlyList<Func<NewMachine, TNode, bool>> rules
     )
     {
-        var (free, matched) = (nodes.ToList(), machines.ToArray());
+        var free = nodes.ToList();
+        var matched = machines.ToArray();
         foreach (var rule in rules)
         {
             foreach (var (index, machine) in matched.Index().Where(entry => entry.Item.Replaces is null))
@@ -129,10 +130,8 @@ internal static class InventoryText
     /// <summary>The captured endpoint, unless it was the address of a machine that is no longer a control plane.</summary>
     internal static ControlPlaneEndpoint EndpointFor(KubeadmCluster cluster, IReadOnlyList<NewMachine> machines)
     {
-        var (old, planes) = (
-            ControlPlaneEndpoint.Parse(cluster.Endpoint),
-            machines.Where(machine => machine.IsControlPlane).ToList()
-        );
+        var old = ControlPlaneEndpoint.Parse(cluster.Endpoint);
+        var planes = machines.Where(machine => machine.IsControlPlane).ToList();
         var wasMachine =
             cluster.Nodes.Any(node => node.Address == old.Host || node.Name == old.Host)
             || cluster.ClusterConfiguration["controlPlaneEndpoint"] is null;

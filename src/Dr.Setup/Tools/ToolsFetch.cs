@@ -44,7 +44,8 @@ public sealed class ToolsFetch(DrConfiguration configuration, ClusterOptions clu
             return [];
         }
 
-        var (folder, etcd) = (new ToolFolder(cluster.Proof), cluster.Source<EtcdOptions>());
+        var folder = new ToolFolder(cluster.Proof);
+        var etcd = cluster.Source<EtcdOptions>();
         List<SshAccess> planes =
         [
             .. cluster.Source<KubeadmOptions>()?.ControlPlanes ?? [],
@@ -91,7 +92,8 @@ public sealed class ToolsFetch(DrConfiguration configuration, ClusterOptions clu
 
     private static (Tool Tool, byte[] Packed) Pack(string path, Tool tool)
     {
-        var (content, packed) = (File.ReadAllBytes(path), new MemoryStream());
+        var content = File.ReadAllBytes(path);
+        var packed = new MemoryStream();
         using (var compressor = new GZipStream(packed, CompressionLevel.Fastest))
         {
             compressor.Write(content);

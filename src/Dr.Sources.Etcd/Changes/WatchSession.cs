@@ -38,7 +38,8 @@ internal sealed class WatchSession(EtcdMember member, WatchInbox inbox, SegmentW
     {
         for (var round = 0L; ; round++)
         {
-            var (startedAt, now) = (clock.GetTimestamp(), clock.GetUtcNow());
+            var startedAt = clock.GetTimestamp();
+            var now = clock.GetUtcNow();
             var header = await ReadHeaderAsync(member, cancellationToken);
             _history.CheckHeader(header);
             if (round == 0)
@@ -111,7 +112,8 @@ internal sealed class WatchSession(EtcdMember member, WatchInbox inbox, SegmentW
 
     private async Task CommitAsync(DateTimeOffset time, CancellationToken cancellationToken)
     {
-        var (after, revision) = (writer.Position.Offset, _open.Events[0].Kv.ModRevision);
+        var after = writer.Position.Offset;
+        var revision = _open.Events[0].Kv.ModRevision;
         if (revision != after + 1)
         {
             throw new GapException($"the watch of etcd went from revision {after} to {revision}");

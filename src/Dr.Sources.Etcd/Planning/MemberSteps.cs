@@ -36,7 +36,8 @@ public static class MemberSteps
         const string TakeBack = "etcdctl member remove ID";
         foreach (var member in members)
         {
-            var (host, name) = (member.Host, member.Name);
+            var host = member.Host;
+            var name = member.Name;
             steps.AddRange([
                 RestoreStep.On(host, Add, $"add {name} as a learner", after, TakeBack),
                 RestoreStep.On(host, Start, $"start {name}", [At(Add, member)], $"stop etcd on {host}"),

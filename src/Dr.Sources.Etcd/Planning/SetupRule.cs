@@ -10,7 +10,8 @@ internal static class SetupRule
 {
     public static MemberSetup Decide(Inventory inventory, EtcdMemberEntry member, EtcdSourceFacts source)
     {
-        var (etcd, captured) = (inventory.RequiredEtcd, Counterpart(member, source.Members));
+        var etcd = inventory.RequiredEtcd;
+        var captured = Counterpart(member, source.Members);
         // Members on local hosts share this machine, so they cannot have the captured ports, files or account.
         var isRemote = inventory.Host(member.Host).Kind == HostEntry.OverSsh;
         var reference = isRemote ? Reference(etcd, member, captured, source.Members) : null;

@@ -67,7 +67,8 @@ internal sealed class EtcdRestore(RestoreSetup setup) : IRestorePart
     )
     {
         RefuseUnopenable(source);
-        var (facts, etcd) = (Facts(source, cancellationToken), plan.Inventory.RequiredEtcd);
+        var facts = Facts(source, cancellationToken);
+        var etcd = plan.Inventory.RequiredEtcd;
         var hosts = HostSet.Of(plan.Inventory, setup.Clock);
         // A rehearsal must not contact the real members, and has no clients.
         var seen = plan.Kind.IsIsolated

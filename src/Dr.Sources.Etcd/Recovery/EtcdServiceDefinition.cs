@@ -18,7 +18,8 @@ internal static class EtcdServiceDefinition
         string? initialCluster = null
     )
     {
-        var (etcd, options) = (plan.Inventory.RequiredEtcd, StartOptions.Of(plan, member));
+        var etcd = plan.Inventory.RequiredEtcd;
+        var options = StartOptions.Of(plan, member);
         var reference = options.Setup?.Reference;
         IReadOnlyList<string> arguments =
         [

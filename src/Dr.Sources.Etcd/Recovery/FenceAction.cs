@@ -44,7 +44,8 @@ internal sealed class FenceAction(HostSet hosts, TimeProvider clock) : IStepActi
 
     private async Task StopAsync(RestorePlan plan, EtcdMemberEntry member, CancellationToken cancellationToken)
     {
-        var (host, service) = (hosts[member.Host], EtcdServiceDefinition.Named(plan.Inventory, member));
+        var host = hosts[member.Host];
+        var service = EtcdServiceDefinition.Named(plan.Inventory, member);
         var runner = EtcdServiceDefinition.RunnerOn(host, plan.Inventory);
         // The preflight found no etcd. Without --in-place, the user has not agreed to stop one that was started since.
         if (
@@ -65,7 +66,8 @@ internal sealed class FenceAction(HostSet hosts, TimeProvider clock) : IStepActi
 
     private async Task<IReadOnlyList<Finding>> RefuseOldAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var (plan, etcd) = (context.Plan, context.Plan.Inventory.RequiredEtcd);
+        var plan = context.Plan;
+        var etcd = context.Plan.Inventory.RequiredEtcd;
         if (plan.Kind.IsIsolated)
         {
             return [];

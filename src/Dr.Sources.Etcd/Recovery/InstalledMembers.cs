@@ -55,7 +55,8 @@ internal sealed class InstalledMembers(bool isRunningCluster, TimeProvider clock
         CancellationToken cancellationToken
     )
     {
-        var (etcd, hosts) = (inventory.RequiredEtcd, HostSet.Of(inventory, clock));
+        var etcd = inventory.RequiredEtcd;
+        var hosts = HostSet.Of(inventory, clock);
         var results = await Task.WhenAll(
             etcd.Members.Select(member => ResolveAsync(inventory, member, hosts[member.Host], cancellationToken))
         );

@@ -43,7 +43,8 @@ internal sealed record MemberLaunch(
             return launch;
         }
 
-        var (etcd, own) = (plan.Inventory.RequiredEtcd, EtcdServiceDefinition.Of(plan, member));
+        var etcd = plan.Inventory.RequiredEtcd;
+        var own = EtcdServiceDefinition.Of(plan, member);
         launch = launch with { Unit = await EtcdUnit.FindAsync(host, etcd.Unit, cancellationToken) };
         var settings = launch
             .Predict()
@@ -107,10 +108,8 @@ internal sealed record MemberLaunch(
         }
 
         var own = EtcdServiceDefinition.Of(Plan, Member, Access);
-        var (flags, environment) = (
-            EtcdFlags.OfArguments(own.Arguments.Skip(1)),
-            EtcdFlags.OfEnvironment(own.Environment)
-        );
+        var flags = EtcdFlags.OfArguments(own.Arguments.Skip(1));
+        var environment = EtcdFlags.OfEnvironment(own.Environment);
         return new EtcdCommand(own.Arguments[0], flags, environment, HasConfigFile: false, "/").ToService(
             own.User ?? "root",
             own.Name

@@ -148,7 +148,8 @@ internal static class PreflightRules
         var names = string.Join(", ", members.Select(member => member.Member.Host));
         foreach (var disk in members.GroupBy(member => member.Facts!.FileSystem))
         {
-            var (needed, free) = (3 * size * disk.Count(), disk.Min(member => member.Facts!.FreeBytes));
+            var needed = 3 * size * disk.Count();
+            var free = disk.Min(member => member.Facts!.FreeBytes);
             if (free < needed)
             {
                 yield return new Finding(
@@ -166,7 +167,8 @@ internal static class PreflightRules
             yield return full;
         }
 
-        var (memory, wanted) = (members[0].Facts!.MemoryBytes, 2 * size * members.Count);
+        var memory = members[0].Facts!.MemoryBytes;
+        var wanted = 2 * size * members.Count;
         if (memory < wanted)
         {
             yield return new Finding(

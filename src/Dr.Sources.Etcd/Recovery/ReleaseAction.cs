@@ -45,7 +45,8 @@ internal sealed class ReleaseAction(HostSet hosts) : IStepAction
 
         foreach (var member in plan.Inventory.RequiredEtcd.Members.Where(member => member.Host == entry.Name))
         {
-            var (parent, name) = (Path.GetDirectoryName(member.DataDirectory)!, Path.GetFileName(member.DataDirectory));
+            var parent = Path.GetDirectoryName(member.DataDirectory)!;
+            var name = Path.GetFileName(member.DataDirectory);
             var unfinished = $"{name}.restoring-{plan.Run}-";
             foreach (
                 var left in (await files.ListAsync(parent, cancellationToken)).Where(left =>

@@ -128,7 +128,8 @@ internal sealed class RestoredCluster : IDisposable
         CancellationToken cancellationToken
     )
     {
-        var (poll, checkedAt) = (new Poll(_clock, within, s_pause), TimeSpan.Zero);
+        var poll = new Poll(_clock, within, s_pause);
+        var checkedAt = TimeSpan.Zero;
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();

@@ -41,7 +41,9 @@ public static class RestoredData
         CancellationToken cancellationToken
     )
     {
-        var (files, run, inventory) = (new HostFiles(host), context.Plan.Run, context.Plan.Inventory);
+        var files = new HostFiles(host);
+        var run = context.Plan.Run;
+        var inventory = context.Plan.Inventory;
         var member = inventory.RequiredEtcd.MemberOn(host.Name);
         // Until its data is restored, a member has none, because the old data was moved aside.
         if (

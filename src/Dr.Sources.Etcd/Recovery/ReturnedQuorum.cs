@@ -12,7 +12,8 @@ internal static class ReturnedQuorum
     /// <exception cref="DrException">The cluster is serving again.</exception>
     public static async Task RefuseAsync(RestorePlan plan, TimeProvider clock, CancellationToken cancellationToken)
     {
-        var (etcd, source) = (plan.Inventory.RequiredEtcd, plan.RequiredEtcd.Source);
+        var etcd = plan.Inventory.RequiredEtcd;
+        var source = plan.RequiredEtcd.Source;
         var endpoints = etcd
             .Members.Select(member => member.ClientUrl)
             .Union(etcd.OldEndpoints ?? [])

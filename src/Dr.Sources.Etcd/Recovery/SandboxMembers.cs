@@ -90,7 +90,8 @@ public static class SandboxMembers
             EtcdConnections.Options(sandbox, TimeSpan.FromSeconds(30)),
             clock
         );
-        var (batch, size) = (new TxnRequest(), 0);
+        var batch = new TxnRequest();
+        var size = 0;
         foreach (var (key, value) in values)
         {
             if (batch.Success.Count == MaxOperations || (size > 0 && size + value.Length > MaxBatchSize))

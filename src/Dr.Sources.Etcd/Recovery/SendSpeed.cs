@@ -33,7 +33,8 @@ internal static class SendSpeed
 
         try
         {
-            var (speed, least) = ((double?)null, await SendAsync(others, Small, setup, cancellationToken));
+            var speed = (double?)null;
+            var least = await SendAsync(others, Small, setup, cancellationToken);
             foreach (var size in s_sizes)
             {
                 var took = await SendAsync(others, size, setup, cancellationToken) - least;

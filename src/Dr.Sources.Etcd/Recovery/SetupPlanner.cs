@@ -69,7 +69,9 @@ internal static class SetupPlanner
 
     private static (string Problem, string Hint)? Refusal(MemberLaunch launch)
     {
-        var (etcd, member, service) = (launch.Plan.Inventory.RequiredEtcd, launch.Member, launch.Predict());
+        var etcd = launch.Plan.Inventory.RequiredEtcd;
+        var member = launch.Member;
+        var service = launch.Predict();
         var keys = etcd.MemberKeys![member.Name].ToList();
         var kept = launch.Overrides is null ? null : launch.Unit!.Service;
         return kept is not null && member.Installed is null

@@ -50,10 +50,8 @@ public sealed class StageAction(HostSet hosts, RestoreSource source) : IStepActi
         CancellationToken cancellationToken
     )
     {
-        var (path, partial) = (
-            Path.Combine(context.Folder, "snapshot.db"),
-            Path.Combine(context.Folder, "snapshot.part")
-        );
+        var path = Path.Combine(context.Folder, "snapshot.db");
+        var partial = Path.Combine(context.Folder, "snapshot.part");
         if (source.Replays.ContainsKey(RestoreParts.Etcd))
         {
             context.Report("replaying the changes into the snapshot");

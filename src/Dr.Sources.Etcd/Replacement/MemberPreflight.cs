@@ -48,7 +48,8 @@ internal sealed class MemberPreflightAction(HostSet hosts, MemberPreflight prefl
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var (plan, replaced) = (context.Plan, context.Plan.RequiredMember.Members);
+        var plan = context.Plan;
+        var replaced = context.Plan.RequiredMember.Members;
         await HostClaim.RefuseOthersAsync(hosts, plan, cancellationToken);
         IReadOnlyList<string> names = [.. replaced.Select(member => member.Name)];
         IReadOnlyList<EtcdMemberEntry> joining = [.. names.Select(plan.Inventory.RequiredEtcd.Required)];

@@ -73,7 +73,8 @@ internal sealed class PeerConnectivity(HostSet hosts, IReadOnlyList<EtcdMemberEn
 
     private static Finding Blocked(IReadOnlyList<PeerCall> calls)
     {
-        var (peer, (outcome, detail)) = (calls[0].To.Peer, calls[0].Answer);
+        var peer = calls[0].To.Peer;
+        var (outcome, detail) = calls[0].Answer;
         var place = $"{calls[0].To.Port} of {peer.IdnHost} (etcd's peers)";
         var callers = string.Join(", ", calls.Select(call => call.From));
         return outcome == PortOutcome.Unmeasured

@@ -23,7 +23,8 @@ internal sealed class PromoteAction(HostSet hosts, RestoreSetup setup) : IStepAc
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var outcome = await PromoteAsync(context, cancellationToken);
-        var (inventory, host) = (context.Plan.Inventory, context.Step.Host!);
+        var inventory = context.Plan.Inventory;
+        var host = context.Step.Host!;
         await MemberLaunch.EndJoinAsync(
             inventory,
             inventory.RequiredEtcd.MemberOn(host),
@@ -35,7 +36,8 @@ internal sealed class PromoteAction(HostSet hosts, RestoreSetup setup) : IStepAc
 
     private async Task<StepOutcome> PromoteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var (plan, id) = (context.Plan, AddedMember.Of(context).Number);
+        var plan = context.Plan;
+        var id = AddedMember.Of(context).Number;
         using var running = RunningMembers.Of(plan, setup.Clock);
         var within =
             setup.ReadyWithinFor(plan) + TimeSpan.FromSeconds(plan.RequiredMember.DbSize / SlowestBytesPerSecond);
@@ -69,10 +71,8 @@ internal sealed class PromoteAction(HostSet hosts, RestoreSetup setup) : IStepAc
     {
         var inventory = context.Plan.Inventory;
         var entry = inventory.RequiredEtcd.MemberOn(context.Step.Host!);
-        var (services, service) = (
-            EtcdServiceDefinition.RunnerOn(hosts[entry.Host], inventory),
-            EtcdServiceDefinition.Named(inventory, entry)
-        );
+        var services = EtcdServiceDefinition.RunnerOn(hosts[entry.Host], inventory);
+        var service = EtcdServiceDefinition.Named(inventory, entry);
         if (await services.StateAsync(service, cancellationToken) != ServiceState.Running)
         {
             var words = (await services.LogEndAsync(service, 1, cancellationToken)).Trim();

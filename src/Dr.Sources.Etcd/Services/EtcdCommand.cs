@@ -29,7 +29,8 @@ internal sealed record EtcdCommand(
         CancellationToken cancellationToken
     )
     {
-        var (flags, environment) = (EtcdFlags.OfArguments(command.Skip(1)), EtcdFlags.OfEnvironment(variables));
+        var flags = EtcdFlags.OfArguments(command.Skip(1));
+        var environment = EtcdFlags.OfEnvironment(variables);
         var plain = new EtcdCommand(command[0], flags, environment, HasConfigFile: false, workingDirectory);
         if (plain.Effective.GetValueOrDefault(EtcdFlags.ConfigFile) is not { Length: > 0 } file)
         {

@@ -48,7 +48,8 @@ public static class Listeners
     /// <summary>The captured listeners, moved to the member's machine, and the usual ones wherever a port is still free.</summary>
     public static IReadOnlyList<Uri> Merge(IReadOnlyList<Uri> captured, Uri clientUrl)
     {
-        var (moved, usual) = (captured.Select(url => Moved(url, clientUrl)).ToList(), WithLoopback(For(clientUrl)));
+        var moved = captured.Select(url => Moved(url, clientUrl)).ToList();
+        var usual = WithLoopback(For(clientUrl));
         var merged = new List<Uri>();
         foreach (var url in Serve(moved, clientUrl) ? moved.OrderByDescending(IsWildcard).Concat(usual) : usual)
         {

@@ -45,8 +45,9 @@ internal sealed class BoltWriter(Stream file)
         var level = _leaves.ToList();
         while (level.Count > 1)
         {
+            var children = level;
             // Divided evenly, because bolt requires two children of every branch.
-            var (children, branches) = (level, (level.Count + Fanout - 1) / Fanout);
+            var branches = (level.Count + Fanout - 1) / Fanout;
             int Bound(int index) => (int)((long)index * children.Count / branches);
             level =
             [

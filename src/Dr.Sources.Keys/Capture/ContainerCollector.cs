@@ -20,7 +20,9 @@ internal sealed class ContainerCollector(IHost host)
         IReadOnlyList<Finding> Unread
     )> CollectAsync(KeyBundle bundle, CancellationToken cancellationToken)
     {
-        var (files, missing, unread) = (new List<BundleFile>(), new List<string>(), new List<Finding>());
+        var files = new List<BundleFile>();
+        var missing = new List<string>();
+        var unread = new List<Finding>();
         foreach (var container in bundle.Containers)
         {
             try

@@ -16,7 +16,8 @@ internal static partial class LostKeys
     /// <param name="report">This capture's report. Bundles that it left out are skipped.</param>
     public static IEnumerable<Finding> Since(IReadOnlyList<RecoveryPoint> recent, SourceReport report)
     {
-        var (bundles, leftOut) = (report.Facts.Deserialize<KeyFacts>(DrJson.Options)!.Bundles, report.LeftOut);
+        var bundles = report.Facts.Deserialize<KeyFacts>(DrJson.Options)!.Bundles;
+        var leftOut = report.LeftOut;
         return from key in recent.SelectMany(Held).DistinctBy(key => (key.Bundle.Name, key.File.Path))
             where !leftOut.Any(left => left.What == $"{KeyFacts.Artifact(key.Bundle.Name)}")
             // Null: the bundle itself is gone.

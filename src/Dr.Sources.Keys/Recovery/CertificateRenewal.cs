@@ -77,8 +77,10 @@ public sealed class CertificateRenewal(
         random.Fill(serial);
         // why: a serial number is a positive integer of at most 20 bytes (RFC 5280, 4.1.2.2)
         serial[0] &= 0x7F;
-        var (begins, ends) = (now - s_clockSkew, now + (certificate.NotAfter - certificate.NotBefore));
-        var (first, last) = (new DateTimeOffset(authority.NotBefore), new DateTimeOffset(authority.NotAfter));
+        var begins = now - s_clockSkew;
+        var ends = now + (certificate.NotAfter - certificate.NotBefore);
+        var first = new DateTimeOffset(authority.NotBefore);
+        var last = new DateTimeOffset(authority.NotAfter);
         using var renewed = request.Create(
             authority.SubjectName,
             Generator(authority),

@@ -114,10 +114,8 @@ internal sealed class MachineReader(Func<string, IHost> login)
             return null;
         }
 
-        var (stem, wanted) = (
-            Path.GetFileNameWithoutExtension(authority),
-            KeyReading.PublicKey(material.Files.File(authority))
-        );
+        var stem = Path.GetFileNameWithoutExtension(authority);
+        var wanted = KeyReading.PublicKey(material.Files.File(authority));
         var paths =
             from folder in s_etcdFolders.Prepend(Path.GetDirectoryName(authority))
             from name in new[] { "ca-key.pem", "ca.key", $"{stem}-key.pem", $"{stem}.key" }

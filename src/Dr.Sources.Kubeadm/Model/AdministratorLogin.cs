@@ -66,10 +66,8 @@ internal static class AdministratorLogin
             $"admin.conf on {entry.Name}"
         );
         var port = await host.RequireAsync("read scheduler.conf", HostCommand.Shell(PortScript), cancellationToken);
-        var (cluster, user) = (
-            file.ListAt("clusters").FirstOrDefault().At("cluster"),
-            file.ListAt("users").FirstOrDefault().At("user")
-        );
+        var cluster = file.ListAt("clusters").FirstOrDefault().At("cluster");
+        var user = file.ListAt("users").FirstOrDefault().At("user");
         var credentials = new ClientCredentials(
             Pem(cluster, "certificate-authority-data"),
             Pem(user, "client-certificate-data"),

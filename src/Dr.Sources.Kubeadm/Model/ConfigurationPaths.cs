@@ -41,7 +41,8 @@ internal static partial class ConfigurationPaths
     /// <summary>The host paths that the files of the pod's flags name, directly or through other files. They need not exist.</summary>
     public static IReadOnlySet<string> NamedByFiles(StaticPod pod, IReadOnlyList<BundleFile> files)
     {
-        var (found, pending) = (new HashSet<string>(), new Queue<string>(NamedByFlags(pod)));
+        var found = new HashSet<string>();
+        var pending = new Queue<string>(NamedByFlags(pod));
         while (pending.TryDequeue(out var path))
         {
             if (files.FirstOrDefault(file => file.Path == path) is not { } file)

@@ -18,7 +18,8 @@ internal static class KubeadmSection
             return null;
         }
 
-        var (section, standard) = (root.SectionOrEmpty(Key), new KubeadmInventory());
+        var section = root.SectionOrEmpty(Key);
+        var standard = new KubeadmInventory();
         var replaces = section.SectionOrEmpty("replaces");
         foreach (var unknown in replaces.Keys.Except(hosts.Select(host => host.Name)))
         {

@@ -138,8 +138,9 @@ public static class KubeadmSteps
 
     private static IEnumerable<RestoreStep> ForCluster(RestorePlan plan)
     {
+        var nodes = NodesOf(plan);
         // While one control plane is replaced, the cluster's webhooks keep running.
-        var (nodes, isRestore) = (NodesOf(plan), plan.Origin.Replaced is null);
+        var isRestore = plan.Origin.Replaced is null;
         if (isRestore)
         {
             yield return new RestoreStep(

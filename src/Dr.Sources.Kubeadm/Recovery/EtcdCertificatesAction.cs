@@ -24,13 +24,15 @@ internal sealed class EtcdCertificatesAction(KubeadmSession session) : IStepActi
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var (etcd, entry) = (session.Inventory.RequiredEtcd, session.Inventory.Host(context.Step.Host!));
-        var (member, host, written) = (etcd.MemberOn(entry.Name), session.Hosts[entry.Name], new List<string>());
-        var (files, captured) = (new HostFiles(host), session.Material.Files);
-        var (authorityKey, user) = (
-            session.Material.Nodes.EtcdAuthorityKey!,
-            etcd.RunAs ?? member.Installed?.User ?? ""
-        );
+        var etcd = session.Inventory.RequiredEtcd;
+        var entry = session.Inventory.Host(context.Step.Host!);
+        var member = etcd.MemberOn(entry.Name);
+        var host = session.Hosts[entry.Name];
+        var written = new List<string>();
+        var files = new HostFiles(host);
+        var captured = session.Material.Files;
+        var authorityKey = session.Material.Nodes.EtcdAuthorityKey!;
+        var user = etcd.RunAs ?? member.Installed?.User ?? "";
         var issued = new ClientCertificates(session.Clock, session.Random)
         {
             ServerNames =

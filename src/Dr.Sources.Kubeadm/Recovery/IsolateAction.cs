@@ -30,7 +30,8 @@ internal sealed class IsolateAction(KubeadmSession session) : IStepAction
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var (host, cluster) = (session.Hosts[context.Step.Host!], session.Material.Cluster);
+        var host = session.Hosts[context.Step.Host!];
+        var cluster = session.Material.Cluster;
         var pods = cluster.ClusterConfiguration.TextAt("networking", "podSubnet")?.Split(',') ?? [];
         // Only these reach the script and the unit, so nothing needs quoting there.
         var allowed = session

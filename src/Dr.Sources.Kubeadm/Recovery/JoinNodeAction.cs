@@ -46,10 +46,8 @@ internal sealed class JoinNodeAction(KubeadmSession session) : IStepAction
         }
 
         var entry = session.Inventory.Host(context.Step.Host!);
-        var (wasJoined, predecessor) = (
-            JoinedHosts.Include(context, entry.Name),
-            session.Settings.PredecessorOf(entry.Name)
-        );
+        var wasJoined = JoinedHosts.Include(context, entry.Name);
+        var predecessor = session.Settings.PredecessorOf(entry.Name);
         using var api = await session.ConnectAsync(context, cancellationToken);
         try
         {
@@ -125,11 +123,9 @@ internal sealed class JoinNodeAction(KubeadmSession session) : IStepAction
         CancellationToken cancellationToken
     )
     {
-        var (host, node, wasJoined) = (
-            session.Hosts[entry.Name],
-            session.Configuration.NodeOf(entry),
-            JoinedHosts.Include(context, entry.Name)
-        );
+        var host = session.Hosts[entry.Name];
+        var node = session.Configuration.NodeOf(entry);
+        var wasJoined = JoinedHosts.Include(context, entry.Name);
         Dictionary<string, string>? annotations = null;
         if (KubeadmSteps.IsControlPlane(entry))
         {
@@ -198,11 +194,9 @@ internal sealed class JoinNodeAction(KubeadmSession session) : IStepAction
             );
         }
 
-        var (node, placement, files) = (
-            session.Configuration.NodeOf(entry),
-            new FilePlacement(session.Hosts, context),
-            session.Material.Files
-        );
+        var node = session.Configuration.NodeOf(entry);
+        var placement = new FilePlacement(session.Hosts, context);
+        var files = session.Material.Files;
         await new HostFiles(session.Hosts[entry.Name]).RemoveAsync(
             ManifestPatches.FolderIn(KubeadmSession.FolderOn(entry)),
             cancellationToken

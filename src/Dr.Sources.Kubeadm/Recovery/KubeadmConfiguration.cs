@@ -116,7 +116,8 @@ internal sealed class KubeadmConfiguration(
 
     private JsonObject Cluster(HostEntry host)
     {
-        var (cluster, files) = (Moved(material.Cluster.ClusterConfiguration), NodeOf(host).ControlPlane);
+        var cluster = Moved(material.Cluster.ClusterConfiguration);
+        var files = NodeOf(host).ControlPlane;
         var server = Section(cluster, "apiServer");
         // kubeadm refuses a name that is not in lower case.
         server["certSANs"] = JsonSerializer.SerializeToNode(
@@ -136,7 +137,8 @@ internal sealed class KubeadmConfiguration(
             }
         )
         {
-            var (section, pod) = (Section(cluster, key), files.Component(name));
+            var section = Section(cluster, key);
+            var pod = files.Component(name);
             section["extraArgs"] = FirstArguments(pod, files, host);
             section["extraVolumes"] = new JsonArray([
                 .. pod.Volumes.Where(volume => !s_ownVolumes.Contains(volume.Name)).Select(Volume),

@@ -91,7 +91,8 @@ internal sealed class KubeadmRestore(RestoreSetup setup) : IRestorePart
 
     private IEnumerable<Decision> Decisions(RestorePlan plan)
     {
-        var (cluster, nodes) = (Session.Material.Cluster, KubeadmSteps.NodesOf(plan));
+        var cluster = Session.Material.Cluster;
+        var nodes = KubeadmSteps.NodesOf(plan);
         yield return new(
             "kubeadm",
             $"Kubernetes {cluster.KubernetesVersion} on {string.Join(", ", nodes.Select(host => host.Name))}",

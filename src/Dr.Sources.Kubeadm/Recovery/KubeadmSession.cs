@@ -152,7 +152,8 @@ internal sealed class KubeadmSession
         CancellationToken cancellationToken
     )
     {
-        var (hosts, etcd) = (HostSet.Of(inventory, setup.Clock), inventory.RequiredEtcd);
+        var hosts = HostSet.Of(inventory, setup.Clock);
+        var etcd = inventory.RequiredEtcd;
         IReadOnlyList<IHost> others =
         [
             .. etcd.Members.Except(replaced.Select(etcd.Required)).Select(member => hosts[member.Host]),

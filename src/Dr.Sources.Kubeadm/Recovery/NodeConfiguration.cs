@@ -111,10 +111,8 @@ internal sealed class NodeConfiguration(KubeadmMaterial material, KubeadmInvento
     /// <summary>The JSON patch that turns the cluster's KubeletConfiguration into this node's.</summary>
     public byte[] KubeletPatch()
     {
-        var (own, shared) = (
-            Kubelet.Configuration.Count > 0 ? Kubelet.Configuration : material.Cluster.KubeletConfiguration,
-            material.Cluster.KubeletConfiguration
-        );
+        var own = Kubelet.Configuration.Count > 0 ? Kubelet.Configuration : material.Cluster.KubeletConfiguration;
+        var shared = material.Cluster.KubeletConfiguration;
         var operations =
             from key in own.Concat(shared).Select(member => member.Key).Distinct()
             where KubeletSettings.IsPortable(key) && !JsonNode.DeepEquals(own[key], shared[key])

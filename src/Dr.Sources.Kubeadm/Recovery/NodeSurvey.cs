@@ -34,7 +34,8 @@ internal sealed record NodeSurvey(
     )
     {
         var node = session?.Configuration.NodeOf(session.Inventory.Host(host.Name));
-        var (files, endpoint) = (node?.ControlPlane, session?.Endpoint);
+        var files = node?.ControlPlane;
+        var endpoint = session?.Endpoint;
         var command = HostCommand.Shell(
             s_script,
             endpoint is { IsAddress: false } ? endpoint.Host : "",

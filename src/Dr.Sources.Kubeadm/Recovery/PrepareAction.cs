@@ -36,15 +36,11 @@ internal sealed class PrepareAction(KubeadmSession session) : IStepAction
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var entry = session.Inventory.Host(context.Step.Host!);
-        var (host, folder, node) = (
-            session.Hosts[entry.Name],
-            KubeadmSession.FolderOn(entry),
-            session.Configuration.NodeOf(entry)
-        );
-        var (wasJoined, placement) = (
-            JoinedHosts.Include(context, entry.Name),
-            new FilePlacement(session.Hosts, context)
-        );
+        var host = session.Hosts[entry.Name];
+        var folder = KubeadmSession.FolderOn(entry);
+        var node = session.Configuration.NodeOf(entry);
+        var wasJoined = JoinedHosts.Include(context, entry.Name);
+        var placement = new FilePlacement(session.Hosts, context);
         var files = node
             .Files.Where(file => !StaticPod.IsWithin(file.Path, StaticPod.Folder))
             .ToLookup(file => Replaces(node, file, wasJoined));

@@ -41,7 +41,8 @@ internal sealed class RebuiltCluster(KubeadmSession session) : IRebuiltCluster
 
     public ExpectedCluster Expect(StepContext context)
     {
-        var (plan, nodes) = (context.Plan, KubeadmSteps.NodesOf(context.Plan));
+        var plan = context.Plan;
+        var nodes = KubeadmSteps.NodesOf(context.Plan);
         return new ExpectedCluster(
             [.. nodes.Select(host => host.Name)],
             [.. nodes.Where(KubeadmSteps.IsControlPlane).Select(host => host.Name)],

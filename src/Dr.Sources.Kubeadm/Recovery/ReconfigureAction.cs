@@ -28,7 +28,8 @@ internal sealed partial class ReconfigureAction(KubeadmSession session) : IStepA
         }
 
         using var api = await session.ConnectAsync(context, cancellationToken);
-        var (cluster, isExternal) = (session.Material.Cluster, session.Settings.ExternalEtcd);
+        var cluster = session.Material.Cluster;
+        var isExternal = session.Settings.ExternalEtcd;
         var etcd = isExternal ? string.Join(',', session.Configuration.EtcdEndpoints) : session.Settings.DataDirectory;
         if (changesEndpoint || etcd != (cluster.DataDirectory ?? string.Join(',', cluster.EtcdEndpoints)))
         {

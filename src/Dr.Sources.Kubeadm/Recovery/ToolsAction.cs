@@ -18,7 +18,8 @@ internal sealed class ToolsAction(KubeadmSession session, string etcdVersion) : 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var entry = session.Inventory.Host(context.Step.Host!);
-        var (host, target) = (session.Hosts[entry.Name], KubeadmSteps.RestorerOn(entry));
+        var host = session.Hosts[entry.Name];
+        var target = KubeadmSteps.RestorerOn(entry);
         var origin =
             session.Settings.Etcdutl
             ?? session.Configuration.NodeOf(entry).ControlPlane.Component(StaticPod.Etcd).Image;

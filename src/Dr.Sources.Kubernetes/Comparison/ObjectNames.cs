@@ -42,7 +42,8 @@ public sealed class ObjectNames(IReadOnlyList<ResourceType> types)
 
     public Func<IndexEntry, bool> Below(string prefix)
     {
-        var (wanted, path) = (TypesOf(prefix), PathOf(prefix));
+        var wanted = TypesOf(prefix);
+        var path = PathOf(prefix);
         var isOfNamespace = prefix.Split('/')[0] == AnyKind;
         return entry =>
             wanted.Contains(entry.Type)
@@ -53,7 +54,8 @@ public sealed class ObjectNames(IReadOnlyList<ResourceType> types)
     /// <summary>Matches nothing if the kind is ambiguous.</summary>
     public Func<IndexEntry, bool> Exactly(string name)
     {
-        var (wanted, path) = (TypesOf(name), PathOf(name));
+        var wanted = TypesOf(name);
+        var path = PathOf(name);
         return entry => wanted.Count == 1 && wanted.Contains(entry.Type) && PathOf(entry) == path;
     }
 

@@ -67,7 +67,9 @@ public sealed class PlannedChanges(
     /// <summary>Turns a captured PersistentVolume into the one that a claim gets. A copy has a directory beside the original's.</summary>
     public static void Reserve(JsonObject volume, PlannedClaim claim)
     {
-        var (spec, space, name) = (volume.ObjectAt("spec")!, claim.Name.Split('/')[0], claim.Name.Split('/')[1]);
+        var spec = volume.ObjectAt("spec")!;
+        var space = claim.Name.Split('/')[0];
+        var name = claim.Name.Split('/')[1];
         volume["metadata"]!["name"] = claim.Volume;
         volume.ObjectAt("metadata")!.RemoveWithin("annotations", HeldClaims.LentBy);
         spec["claimRef"] = new JsonObject

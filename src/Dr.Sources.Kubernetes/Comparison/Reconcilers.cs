@@ -48,7 +48,8 @@ public sealed class Reconcilers
     private static (string, string)? Flux(JsonObject content, string controller, string kind)
     {
         var prefix = $"{controller}.toolkit.fluxcd.io";
-        var (name, space) = (content.Label($"{prefix}/name"), content.Label($"{prefix}/namespace") ?? "NAMESPACE");
+        var name = content.Label($"{prefix}/name");
+        var space = content.Label($"{prefix}/namespace") ?? "NAMESPACE";
         name ??= ManagersOf(content).Contains($"{controller}-controller") ? "NAME" : null;
         return name is null
             ? null

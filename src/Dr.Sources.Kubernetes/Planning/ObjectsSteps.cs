@@ -41,10 +41,8 @@ public static class ObjectsSteps
         IReadOnlyList<PlannedClaim>? claims = null
     )
     {
-        var (hasClaims, mayHold) = (
-            claims is not null,
-            claims?.Any(claim => claim.Binding != ClaimBinding.Exists) == true
-        );
+        var hasClaims = claims is not null;
+        var mayHold = claims?.Any(claim => claim.Binding != ClaimBinding.Exists) == true;
         var undo = $"delete the objects with field manager {FieldManager} (kubectl get -o yaml --show-managed-fields)";
         var looking = Preparing(inventory, plan, claims);
         RestoreStep[] secrets = inventory.WithSecrets

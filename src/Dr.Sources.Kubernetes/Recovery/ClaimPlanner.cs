@@ -262,7 +262,8 @@ internal sealed class ClaimPlanner(
         CancellationToken cancellationToken
     )
     {
-        var (name, owner) = (ObjectName.Of(ApiTypes.Volumes, volume), volume.At("spec", "claimRef"));
+        var name = ObjectName.Of(ApiTypes.Volumes, volume);
+        var owner = volume.At("spec", "claimRef");
         if (
             owner is not null
             && (volume.Annotation(HeldClaims.LentBy) ?? $"{owner.TextAt("namespace")}/{owner.TextAt("name")}")

@@ -20,10 +20,8 @@ internal static class ClaimUse
         }
 
         var name = content.TextAt("metadata", "name");
-        var (first, replicas) = (
-            (int?)(long?)content.At("spec", "ordinals", "start") ?? 0,
-            (int?)(long?)content.At("spec", "replicas") ?? 0
-        );
+        var first = (int?)(long?)content.At("spec", "ordinals", "start") ?? 0;
+        var replicas = (int?)(long?)content.At("spec", "replicas") ?? 0;
         var named = pod.ListAt("volumes").Select(volume => volume.TextAt("persistentVolumeClaim", "claimName"));
         var generated =
             from template in content.ListAt("spec", "volumeClaimTemplates")

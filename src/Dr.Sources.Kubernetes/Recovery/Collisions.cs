@@ -116,11 +116,9 @@ internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInven
 
     private SelectionPlan AddService(SelectionPlan plan, SelectedObject service, IReadOnlyList<Allocation> live)
     {
-        var (wanted, name, isBeside) = (
-            Allocation.Of(service.Content!),
-            $"{service.Name}",
-            service.IsCopy && isSameCluster
-        );
+        var wanted = Allocation.Of(service.Content!);
+        var name = $"{service.Name}";
+        var isBeside = service.IsCopy && isSameCluster;
         var others = live.Where(other => other.Name != service.Name).ToList();
         if (
             wanted.ClusterIP is { } address

@@ -64,7 +64,9 @@ internal sealed class RehearseAction(TargetCluster target) : IStepAction
     )
     {
         var spaces = await Spaces.ReadAsync(client, cancellationToken);
-        var (done, skipped, refused) = (0, 0, new List<Finding>());
+        var done = 0;
+        var skipped = 0;
+        var refused = new List<Finding>();
         var options = new ParallelOptions
         {
             MaxDegreeOfParallelism = target.Inventory.Connections,

@@ -36,7 +36,8 @@ internal sealed class ReleaseAction(TargetCluster target) : IStepAction
         var types = await target.TypesAsync(client, cancellationToken);
         var changes = new ObjectChanges(target.Inventory);
         var writer = new ObjectWriter(client);
-        var (held, findings) = (0, new List<Finding>());
+        var held = 0;
+        var findings = new List<Finding>();
         foreach (var one in staged.Objects.Where(item => !item.WasThere))
         {
             if (!ObjectChanges.Holds(one.Name.Type) || changes.Releasing(one.Name, staged.Read(one)) is not { } patch)

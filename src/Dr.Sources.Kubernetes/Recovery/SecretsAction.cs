@@ -39,11 +39,9 @@ internal sealed class SecretsAction(TargetCluster target, ReplacedObjects replac
             context.Folder,
             cancellationToken
         );
-        var (written, findings, writer) = (
-            0,
-            new List<Finding>(),
-            new SecretWriter(client, target.Inventory, replaced)
-        );
+        var written = 0;
+        var findings = new List<Finding>();
+        var writer = new SecretWriter(client, target.Inventory, replaced);
         foreach (var (captured, secret, isSelected) in found)
         {
             var name = _mapping.Apply(captured, secret);

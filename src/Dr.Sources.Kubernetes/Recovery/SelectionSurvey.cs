@@ -113,7 +113,8 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
         CancellationToken cancellationToken
     )
     {
-        var (selected, outside) = (new SelectedObjects(inventory, decoded), RecordedObjects.OutsideEtcd(source));
+        var selected = new SelectedObjects(inventory, decoded);
+        var outside = RecordedObjects.OutsideEtcd(source);
         var isEmpty = inventory.Resolved?.Objects.Count == 0;
         using var tar =
             source is RestoreSource.FromPoint && (decoded is null || outside.Count > 0 || isEmpty)
@@ -220,10 +221,14 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
             _ofClones = clones.Findings;
         }
 
-        var (planner, claims) = (
-            new ClaimPlanner(client, inventory, selected.Volumes, isSameCluster, source.Origin.At ?? source.CapturedAt),
-            new List<PlannedClaim>()
+        var planner = new ClaimPlanner(
+            client,
+            inventory,
+            selected.Volumes,
+            isSameCluster,
+            source.Origin.At ?? source.CapturedAt
         );
+        var claims = new List<PlannedClaim>();
         foreach (var claim in selected.All.Where(item => item.Name.Type == ApiTypes.Claims))
         {
             claims.Add(await planner.PlanAsync(claim, cancellationToken));

@@ -105,7 +105,9 @@ internal sealed class StagedObjectsWriter(ObjectsInventory inventory)
 
     private void Put(StoredObject stored, BufferedStream output, Stream notes)
     {
-        var (entry, name, isTemplate) = (stored.Entry, stored.Name, Changes.IsTemplate(stored.Name));
+        var entry = stored.Entry;
+        var name = stored.Name;
+        var isTemplate = Changes.IsTemplate(stored.Name);
         var why = isTemplate ? null : RestoreRules.Why(name, entry.Finished, inventory);
         if (
             Changes.IsOmitted(name)

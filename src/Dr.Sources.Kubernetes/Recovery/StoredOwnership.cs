@@ -29,7 +29,8 @@ internal sealed class StoredOwnership(
     /// <exception cref="ClusterException">The connection to the server failed.</exception>
     public async Task<WaveResult> WriteAsync(string wave, CancellationToken cancellationToken)
     {
-        var (tally, mapping) = (new WaveTally(), new NamespaceMapping(inventory.NamespaceMapping));
+        var tally = new WaveTally();
+        var mapping = new NamespaceMapping(inventory.NamespaceMapping);
         var secrets = decoded.Secrets.Select(secret => new StagedObject(
             0,
             mapping.Of(secret.Name),

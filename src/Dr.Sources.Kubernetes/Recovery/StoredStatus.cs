@@ -85,7 +85,8 @@ internal sealed class StoredStatus(
         CancellationToken cancellationToken
     )
     {
-        var (status, hasSubresource) = (stored["status"]!.DeepClone(), types.HasStatus(target.Type));
+        var status = stored["status"]!.DeepClone();
+        var hasSubresource = types.HasStatus(target.Type);
         // A new object counts its generations from 1 again.
         foreach (var place in status.ListAt("conditions").Append(status).OfType<JsonObject>())
         {

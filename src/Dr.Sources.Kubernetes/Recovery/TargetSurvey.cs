@@ -51,7 +51,8 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source)
                 .Select(version => version.ToName()),
             cancellationToken
         );
-        var (kept, missing) = (new List<ResolvedObject>(), new HashSet<string>());
+        var kept = new List<ResolvedObject>();
+        var missing = new HashSet<string>();
         foreach (var item in resolved.Objects)
         {
             var isMissing = Found(item.Version.ToName()) is null;

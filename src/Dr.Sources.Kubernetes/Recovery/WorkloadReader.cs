@@ -80,7 +80,8 @@ internal sealed class WorkloadReader(
 
     private (PodState State, bool UsesClaim, bool HasSucceeded) PodOf(JsonObject pod)
     {
-        var (state, usesClaim) = (PodState.Of(pod), ClaimUse.Any(pod, claims));
+        var state = PodState.Of(pod);
+        var usesClaim = ClaimUse.Any(pod, claims);
         return (
             usesClaim && earlierPods.Contains(state.Uid)
                 ? state with

@@ -18,7 +18,8 @@ public sealed class Glob(string text)
             return name == Text;
         }
 
-        var (first, last) = (_parts[0], _parts[^1]);
+        var first = _parts[0];
+        var last = _parts[^1];
         if (
             name.Length < first.Length + last.Length
             || !name.StartsWith(first, StringComparison.Ordinal)

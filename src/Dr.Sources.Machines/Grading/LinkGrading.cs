@@ -68,7 +68,8 @@ public static class LinkGrading
 
     private static Finding Closed(IReadOnlyList<Call> calls)
     {
-        var (to, measured) = (calls[0].To, calls[0].Measured);
+        var to = calls[0].To;
+        var measured = calls[0].Measured;
         var (code, why, hint) = Reason(to, measured);
         return new Finding(
             measured.Port.IsVital ? Severity.Critical : Severity.Warning,
@@ -93,10 +94,9 @@ public static class LinkGrading
 
     private static (string Code, string Why, string Hint) Reason(string to, PortMeasurement measured)
     {
-        var (port, firewall) = (
-            measured.Port,
-            $"allow {measured.Port} on {to} (`nft list ruleset`, `iptables -S`, `firewall-cmd --list-all`) and in any firewall in between"
-        );
+        var port = measured.Port;
+        var firewall =
+            $"allow {measured.Port} on {to} (`nft list ruleset`, `iptables -S`, `firewall-cmd --list-all`) and in any firewall in between";
         var isOurs = measured.Listener == PortMeasurement.OurListener;
         return measured.Outcome switch
         {

@@ -77,7 +77,8 @@ public static class ServicesSteps
     public static ServiceNames OfRancherAlone(HostEntry host, IReadOnlyList<ServiceGroup> groups)
     {
         var parts = groups.ToLookup(group => group.Role == RoleNames.Rancher);
-        var (rancher, others) = (On(host, [.. parts[true]]), On(host, [.. parts[false]]));
+        var rancher = On(host, [.. parts[true]]);
+        var others = On(host, [.. parts[false]]);
         return new ServiceNames(
             [.. rancher.Units.Except(others.Units).Where(unit => others.IsEmpty || !ServiceNames.IsDocker(unit))],
             [.. rancher.Containers.Except(others.Containers)]

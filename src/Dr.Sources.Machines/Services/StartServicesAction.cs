@@ -128,7 +128,8 @@ internal sealed class StartServicesAction(HostSet hosts, TimeProvider clock) : I
     {
         using var probe = new ReadinessProbe();
         var poll = new Poll(clock, group.Within, s_pause);
-        var (checks, before) = (0, "");
+        var checks = 0;
+        var before = "";
         while (true)
         {
             var answer = group.ReadyOn(entry) is { } url ? await probe.AskAsync(url, cancellationToken) : null;
@@ -186,7 +187,8 @@ internal sealed class StartServicesAction(HostSet hosts, TimeProvider clock) : I
         var name = failed ?? services[^1].Names[^1];
         var tool = services.First(service => service.Names.Contains(name)).Tool;
         var log = await hosts[entry.Name].RunAsync(HostCommand.Shell(tool.Log, name, $"{LogLines}"), cancellationToken);
-        var (url, isRunning) = (group.ReadyOn(entry), failed is null && answer is not null);
+        var url = group.ReadyOn(entry);
+        var isRunning = failed is null && answer is not null;
         // Points do not include the database account, and Rancher never becomes ready without it.
         var account = group.Role == RoleNames.Rancher ? " (does a new database server lack its account?)" : "";
         var what = isRunning ? $"{url} {answer}" : $"{name} does not stay up";

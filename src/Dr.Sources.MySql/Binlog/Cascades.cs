@@ -11,7 +11,8 @@ internal sealed class Cascades
     /// <param name="sql">A CREATE TABLE or ALTER TABLE of that table.</param>
     public void Learn(string schema, string table, string sql, SqlQuoting quoting)
     {
-        var (tokens, parent) = (SqlTokenizer.Read(sql, quoting).ToList(), "");
+        var tokens = SqlTokenizer.Read(sql, quoting).ToList();
+        var parent = "";
         for (var at = 0; at + 1 < tokens.Count; at++)
         {
             if (tokens[at].Is("REFERENCES") && at + 3 < tokens.Count)

@@ -25,7 +25,8 @@ internal sealed class ReplayScript(
     /// <summary>Statements that must run outside a transaction; none if the format is the current one.</summary>
     public IReadOnlyList<string> OfFormat(ChangeRecord record)
     {
-        var (before, next) = (_format, Events(record).Single());
+        var before = _format;
+        var next = Events(record).Single();
         _format = next;
         // After a format description, MySQL expects the GTIDs of the source.
         return before is not null && before.Body.SequenceEqual(next.Body) && before.HasChecksum == next.HasChecksum ? []

@@ -15,7 +15,8 @@ internal static class TableChanges
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        var (hasChecksums, transaction) = (false, new List<LoggedChange>());
+        var hasChecksums = false;
+        var transaction = new List<LoggedChange>();
         var staged = new HashSet<string>();
         await foreach (var record in replay.ReadAsync(cancellationToken))
         {
@@ -99,7 +100,8 @@ internal static class TableChanges
     private static IEnumerable<LoggedChange> OfDefinition(ChangeRecord record, QueryEvent query, Cascades cascades)
     {
         var statement = new LoggedStatement(query);
-        var (verb, subjects) = (statement.TableVerb, statement.IsUncommitted ? [] : statement.Subjects);
+        var verb = statement.TableVerb;
+        var subjects = statement.IsUncommitted ? [] : statement.Subjects;
         if (verb is "CREATE" or "REPLACE" or "ALTER" && statement.Subject.Split('.', 2) is [var schema, var table])
         {
             cascades.Learn(schema, table, query.Text, query.Quoting);

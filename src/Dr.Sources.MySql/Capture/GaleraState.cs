@@ -56,7 +56,8 @@ public sealed record GaleraState(
     /// <summary>This state, with the write activity since an earlier sample.</summary>
     internal GaleraState Since(GaleraState before)
     {
-        var (sends, receives) = (Sent > before.Sent, Received > before.Received);
+        var sends = Sent > before.Sent;
+        var receives = Received > before.Received;
         return this with
         {
             HasSeveralWriters = sends && receives,

@@ -14,7 +14,8 @@ internal static class BinlogRequirements
         IReadOnlyList<string> schemas
     )
     {
-        var (only, ignored) = (Names(status, "Binlog_Do_DB"), Names(status, "Binlog_Ignore_DB"));
+        var only = Names(status, "Binlog_Do_DB");
+        var ignored = Names(status, "Binlog_Ignore_DB");
         var relays = (survey["log_replica_updates"] ?? survey["log_slave_updates"]) == "ON";
         return survey["log_bin"] != "ON"
                 ? ("it has no binary log", "set log_bin and binlog_format = ROW in the server's configuration")

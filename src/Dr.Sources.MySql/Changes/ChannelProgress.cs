@@ -51,7 +51,8 @@ internal sealed class ChannelProgress(DateTimeOffset confirmed)
     /// <param name="asked">A time before the status was read.</param>
     public void Observe(ReplicaChannel now, DateTimeOffset asked)
     {
-        var (before, askedBefore) = (Channel, _asked);
+        var before = Channel;
+        var askedBefore = _asked;
         (Channel, _asked) = (now, asked);
         if (before is not { WhyStopped: null } || now.WhyStopped is not null || now.PrimaryId != before.PrimaryId)
         {

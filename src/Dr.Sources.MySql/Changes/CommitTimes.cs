@@ -34,7 +34,9 @@ internal sealed class CommitTimes(CommitTimes.Sample first)
     /// <param name="logged">Its time in the log, which is used if the samples are far apart.</param>
     public DateTimeOffset Of(long after, DateTimeOffset logged)
     {
-        var (earliest, latest, byLog) = (Before(after).Asked, With(after).Answered, logged + Resolution);
+        var earliest = Before(after).Asked;
+        var latest = With(after).Answered;
+        var byLog = logged + Resolution;
         return latest - earliest <= Resolution || byLog > latest || byLog <= earliest ? latest : byLog;
     }
 
@@ -42,7 +44,9 @@ internal sealed class CommitTimes(CommitTimes.Sample first)
     /// <param name="origin">The ID of that server, whose transactions are in commit order.</param>
     public DateTimeOffset OfReplicated(long after, DateTimeOffset logged, long origin)
     {
-        var (earliest, latest, byLog) = (Before(after).Confirmed, With(after).Answered, logged + Resolution);
+        var earliest = Before(after).Confirmed;
+        var latest = With(after).Answered;
+        var byLog = logged + Resolution;
         // The log has the time at which a statement began, which may be long before its commit.
         var estimate = new[] { byLog, earliest.AddMicroseconds(1), _lastOfOrigin.GetValueOrDefault(origin) }.Max();
         return _lastOfOrigin[origin] = latest - earliest <= Resolution || estimate > latest ? latest : estimate;

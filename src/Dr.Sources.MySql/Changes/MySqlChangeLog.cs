@@ -60,7 +60,8 @@ internal sealed class MySqlChangeLog : IChangeLog
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        var (scripts, cascades) = (new PointScripts(start), new Cascades());
+        var scripts = new PointScripts(start);
+        var cascades = new Cascades();
         foreach (
             var schema in (await scripts.ContentsAsync(cancellationToken)).Schemas.Where(schema =>
                 schema.Tables.Any(table => table.ForeignKeys.Count > 0)
@@ -152,7 +153,8 @@ internal sealed class MySqlChangeLog : IChangeLog
             return null;
         }
 
-        var (server, differences) = (new TargetServer(sandbox), new List<string>());
+        var server = new TargetServer(sandbox);
+        var differences = new List<string>();
         await using var session = await server.OpenAsync(cancellationToken);
         foreach (var schema in (await new PointScripts(context.Later).ContentsAsync(cancellationToken)).Schemas)
         {
@@ -160,10 +162,8 @@ internal sealed class MySqlChangeLog : IChangeLog
                 schema.Name,
                 cancellationToken
             );
-            var (replayed, captured) = (
-                model.Tables.Select(table => table.Name).ToList(),
-                schema.Tables.Select(table => table.Name).ToList()
-            );
+            var replayed = model.Tables.Select(table => table.Name).ToList();
+            var captured = schema.Tables.Select(table => table.Name).ToList();
             var (_, findings) = await new SchemaExamination(server, model, schema).RunAsync(
                 sandbox.Connections,
                 cancellationToken

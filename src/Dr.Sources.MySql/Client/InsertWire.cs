@@ -85,7 +85,8 @@ internal sealed class InsertWire(MySqlConnection connection)
     // Returns zero rows if any value is not a plain literal.
     private static (int Rows, int Columns) ShapeOf(ReadOnlySpan<byte> rows)
     {
-        var (count, values) = (0, 0);
+        var count = 0;
+        var values = 0;
         while (!rows.IsEmpty)
         {
             if (!InsertRows.TryTake(ref rows, out _, out _, out var endsRow))

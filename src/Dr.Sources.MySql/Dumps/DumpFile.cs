@@ -60,7 +60,8 @@ internal sealed partial class DumpFile
     public static FileStream Open(string path, MySqlRestorePlan plan)
     {
         var file = File.OpenRead(path);
-        var (size, planned) = (file.Length, plan.Source.PlainSize);
+        var size = file.Length;
+        var planned = plan.Source.PlainSize;
         if (Math.Abs(size - planned) < plan.Schemas.Count)
         {
             return file;

@@ -22,7 +22,8 @@ public static class MySqlSteps
 
     internal static IReadOnlyList<RestoreStep> ForPoint(MySqlRestorePlan plan, RunId run, bool hasChanges)
     {
-        var (where, drop) = (Names(plan), Undo(plan, run));
+        var where = Names(plan);
+        var drop = Undo(plan, run);
         return
         [
             new RestoreStep(

@@ -21,7 +21,8 @@ internal sealed class ActivateAction(TargetServer server, IEventScript script) :
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var damaged = context.Ended[MySqlSteps.Verify].Findings.Any(finding => finding.Severity == Severity.Critical);
-        var (done, findings) = (new List<string>(), new List<Finding>());
+        var done = new List<string>();
+        var findings = new List<Finding>();
         foreach (var schema in context.Plan.RequiredMySql.Schemas)
         {
             await using var session = await server.OpenAsync(schema.Target, cancellationToken);

@@ -27,10 +27,8 @@ internal static class DiscardedChanges
                 && await read(MySqlFacts.SourceName, cancellationToken) is { } all
             )
             {
-                var (from, counts) = (
-                    stored.Replays.GetValueOrDefault(MySqlFacts.SourceName)?.End ?? all.Start,
-                    new Dictionary<(string, ChangeType?), long>()
-                );
+                var from = stored.Replays.GetValueOrDefault(MySqlFacts.SourceName)?.End ?? all.Start;
+                var counts = new Dictionary<(string, ChangeType?), long>();
                 await foreach (
                     var change in TableChanges
                         .ListAsync(all, new Cascades(), cancellationToken)
@@ -69,11 +67,9 @@ internal static class DiscardedChanges
 
     private static Discarded Describe(string name, Func<ChangeType?, long> count, DateTimeOffset until)
     {
-        var (inserted, updated, deleted) = (
-            count(ChangeType.Created),
-            count(ChangeType.Changed),
-            count(ChangeType.Deleted)
-        );
+        var inserted = count(ChangeType.Created);
+        var updated = count(ChangeType.Changed);
+        var deleted = count(ChangeType.Deleted);
         return new Discarded(
             name,
             inserted + updated + deleted,

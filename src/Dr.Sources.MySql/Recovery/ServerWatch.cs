@@ -104,7 +104,8 @@ internal sealed class ServerWatch(IStepAction action, TargetServer server, TimeP
         var question = session.Flavour.IsMariaDb
             ? "SELECT 1 FROM information_schema.PROCESSLIST WHERE STATE LIKE 'Waiting for someone to free space%'"
             : $"SELECT 1 FROM performance_schema.error_log WHERE LOGGED > {Sql.Text(_started.Text("now"))} AND DATA LIKE 'Disk is full writing%' LIMIT 1";
-        var (committing, poll) = ((string?)null, new Poll(clock, s_longestCommit, s_interval));
+        var committing = (string?)null;
+        var poll = new Poll(clock, s_longestCommit, s_interval);
         while (committing is null || !poll.IsOver)
         {
             await poll.PauseAsync(cancellationToken);

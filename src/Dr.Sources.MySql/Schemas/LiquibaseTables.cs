@@ -28,7 +28,8 @@ internal static class LiquibaseTables
         CancellationToken cancellationToken
     )
     {
-        var (log, locks) = (LogOf(schema), LockOf(schema));
+        var log = LogOf(schema);
+        var locks = LockOf(schema);
         if (log is null && locks is null)
         {
             return null;

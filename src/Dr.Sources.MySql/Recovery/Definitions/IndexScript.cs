@@ -45,7 +45,8 @@ internal sealed record IndexScript(
             var journal = new RestoreJournal(schema, context.Plan.Run);
             await journal.EnsureOursAsync(control, cancellationToken);
             var names = context.Plan.RequiredMySql.Schemas.ToDictionary(plan => plan.Name, plan => plan.Target);
-            var (from, to) = (scripts.Flavour, control.Flavour);
+            var from = scripts.Flavour;
+            var to = control.Flavour;
             var statements = script.Statements.ToLookup(statement => statement.MakesForeignKeys);
             var indexes = statements[false]
                 .Select(definition => definition with { Text = FlavourTranslation.Of(definition.Text, from, to) })

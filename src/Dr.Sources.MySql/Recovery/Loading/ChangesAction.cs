@@ -98,7 +98,9 @@ internal sealed class ChangesAction(TargetServer server, PointScripts scripts, C
         CancellationToken cancellationToken
     )
     {
-        var (count, skipped, findings) = (0L, 0, new List<Finding>());
+        var count = 0L;
+        var skipped = 0;
+        var findings = new List<Finding>();
         await foreach (var record in replay.ReadAsync(cancellationToken))
         {
             if (record.Kind == BinlogRecords.Format)

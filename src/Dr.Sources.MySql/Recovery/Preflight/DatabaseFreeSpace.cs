@@ -22,7 +22,8 @@ internal sealed class DatabaseFreeSpace(IReadOnlyList<IHost> hosts)
     /// <summary>Null if none of the hosts is the server's machine, or if that host is unreachable.</summary>
     public async Task<long?> FreeBytesAsync(ServerSurvey survey, CancellationToken cancellationToken)
     {
-        var (name, folder) = (survey["hostname"] ?? "", survey["datadir"] ?? "");
+        var name = survey["hostname"] ?? "";
+        var folder = survey["datadir"] ?? "";
         foreach (var host in hosts)
         {
             try

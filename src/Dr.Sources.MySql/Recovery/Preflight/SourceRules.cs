@@ -126,7 +126,8 @@ internal static class SourceRules
 
     private static IEnumerable<Finding> Case(TargetState state, MySqlSourceFacts source)
     {
-        var (here, there) = (state.Number("lower_case_table_names"), source.LowerCaseTableNames);
+        var here = state.Number("lower_case_table_names");
+        var there = source.LowerCaseTableNames;
         if (there is not null && here is not null && here != there)
         {
             yield return new Finding(

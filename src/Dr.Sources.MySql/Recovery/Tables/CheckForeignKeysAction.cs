@@ -20,7 +20,9 @@ internal sealed class CheckForeignKeysAction(TargetServer server, PointScripts s
     {
         var restored = context.Plan.RequiredMySql.Tables!.Select(table => (table.Target, table.Name)).ToHashSet();
         await using var session = await server.OpenAsync(cancellationToken);
-        var (keys, orphans, findings) = (0, 0L, new List<Finding>());
+        var keys = 0;
+        var orphans = 0L;
+        var findings = new List<Finding>();
         foreach (
             var schema in await SchemasAsync(session, [.. restored.Select(table => table.Target)], cancellationToken)
         )

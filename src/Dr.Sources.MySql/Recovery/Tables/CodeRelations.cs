@@ -19,7 +19,8 @@ internal sealed class CodeRelations(IReadOnlyList<TableCopy> copies, LiveSchemas
         var present = (live.Find(copy.Plan.Target)?.Triggers ?? []).ToLookup(trigger =>
             trigger.Table == copy.Plan.Name
         );
-        var (captured, newer) = (copy.Script.Triggers.ToList(), present[true].Select(TriggerScript.Of).ToList());
+        var captured = copy.Script.Triggers.ToList();
+        var newer = present[true].Select(TriggerScript.Of).ToList();
 
         // A mix of both could do the same work twice.
         var keepsNewer =
@@ -106,7 +107,8 @@ internal sealed class CodeRelations(IReadOnlyList<TableCopy> copies, LiveSchemas
 
     private void RefuseUnusable(TableCopy copy)
     {
-        var (create, model) = (copy.Script.Create, live.Find(copy.Plan.Target));
+        var create = copy.Script.Create;
+        var model = live.Find(copy.Plan.Target);
         var sequence = copy.Schema.Sequences.FirstOrDefault(sequence =>
             create.Contains($"val({Sql.Name(sequence.Name)})", StringComparison.Ordinal)
             && model?.Sequences.Any(present => present.Name == sequence.Name) != true
@@ -137,7 +139,8 @@ internal sealed class CodeRelations(IReadOnlyList<TableCopy> copies, LiveSchemas
 
     private bool IsUsable(TableCopy copy, TriggerScript trigger)
     {
-        var (names, subject) = (NamesIn(trigger.Body()), $"{copy.Plan}");
+        var names = NamesIn(trigger.Body());
+        var subject = $"{copy.Plan}";
         var lacking = FindLacking(copy, names).FirstOrDefault();
         var outside = live
             .Names.Append(copy.Plan.Schema)
@@ -157,10 +160,8 @@ internal sealed class CodeRelations(IReadOnlyList<TableCopy> copies, LiveSchemas
 
         if (lacking is not null)
         {
-            var (why, hint) = (
-                $"its trigger {trigger.Name} uses {lacking}, which no longer exists",
-                "restore that too, or restore the table into another schema and copy its rows"
-            );
+            var why = $"its trigger {trigger.Name} uses {lacking}, which no longer exists";
+            var hint = "restore that too, or restore the table into another schema and copy its rows";
             Findings.Add(
                 copy.Plan.Exists
                     ? throw TableRelations.Refusal(copy.Plan, why, hint)
@@ -174,7 +175,8 @@ internal sealed class CodeRelations(IReadOnlyList<TableCopy> copies, LiveSchemas
     // What the point has under these names, and the target will not have.
     private IEnumerable<string> FindLacking(TableCopy copy, HashSet<string> names)
     {
-        var (schema, model) = (copy.Schema, live.Find(copy.Plan.Target));
+        var schema = copy.Schema;
+        var model = live.Find(copy.Plan.Target);
         var present = (model?.Objects.Select(code => code.Name) ?? [])
             .Concat(model?.Tables.Select(table => table.Name) ?? [])
             .Concat(copy.Columns.Keys)

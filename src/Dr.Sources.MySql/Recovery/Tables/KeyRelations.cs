@@ -108,13 +108,12 @@ internal sealed class KeyRelations(IReadOnlyList<TableCopy> copies, LiveSchemas 
 
     private void RefuseMismatch(TablePlan table, ForeignKey key)
     {
-        var (child, parent) = (
-            ColumnsOf(key.Schema, key.Table)!,
-            ColumnsOf(key.Facts.ReferencedSchema, key.Facts.ReferencedTable)
-        );
+        var child = ColumnsOf(key.Schema, key.Table)!;
+        var parent = ColumnsOf(key.Facts.ReferencedSchema, key.Facts.ReferencedTable);
         foreach (var (from, to) in key.Facts.Columns.Zip(parent is null ? [] : key.Facts.ReferencedColumns))
         {
-            var (own, other) = (TypeOf(child.GetValueOrDefault(from)), TypeOf(parent!.GetValueOrDefault(to)));
+            var own = TypeOf(child.GetValueOrDefault(from));
+            var other = TypeOf(parent!.GetValueOrDefault(to));
             if (own != other)
             {
                 throw TableRelations.Refusal(

@@ -38,7 +38,8 @@ internal sealed record LiveSchemas(IReadOnlyList<SchemaModel> Models, IReadOnlyL
             _ => "find the schemas that refer to the tables",
             cancellationToken
         );
-        var (names, models) = (answers[0].Select(row => row.Values[0]!).ToList(), new List<SchemaModel>());
+        var names = answers[0].Select(row => row.Values[0]!).ToList();
+        var models = new List<SchemaModel>();
         var related = answers
             .Skip(1)
             .SelectMany(rows => rows)

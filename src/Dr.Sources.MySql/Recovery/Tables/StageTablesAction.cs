@@ -21,11 +21,13 @@ internal sealed class StageTablesAction(TargetServer server, PointScripts script
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var (plan, findings) = (context.Plan.RequiredMySql, new List<Finding>());
+        var plan = context.Plan.RequiredMySql;
+        var findings = new List<Finding>();
         var rows = 0L;
         foreach (var copy in await TableCopy.ReadAsync(scripts, plan.Tables!, cancellationToken))
         {
-            var (table, schema) = (copy.Plan, copy.Schema);
+            var table = copy.Plan;
+            var schema = copy.Schema;
             context.Report($"loading {table}");
             await CreateSchemaAsync(table, schema, cancellationToken);
             await using var session = await server.OpenAsync(table.Target, cancellationToken);
@@ -87,7 +89,9 @@ internal sealed class StageTablesAction(TargetServer server, PointScripts script
         CancellationToken cancellationToken
     )
     {
-        var (table, schema, script) = (copy.Plan, copy.Schema, copy.Script);
+        var table = copy.Plan;
+        var schema = copy.Schema;
+        var script = copy.Script;
         var translate = await TableTranslation.OfAsync(session, scripts.Flavour, schema, cancellationToken);
         var create = TableText.Parse(translate(script.Create));
         var checks = (session.Flavour.IsMariaDb ? [] : copy.ChecksOf(create)).ToDictionary(

@@ -80,7 +80,8 @@ internal sealed class SwapCleanup(MySqlSession session, IReadOnlyList<TablePlan>
         );
         foreach (var trigger in relations.Triggers)
         {
-            var (table, temporary) = (trigger.Table, relations.TemporaryName(trigger));
+            var table = trigger.Table;
+            var temporary = relations.TemporaryName(trigger);
             if (!present.Contains((table.Target, table.Name, trigger.Script.Name)))
             {
                 var isAlone = relations.Triggers.Count(other => other.Table == table) == 1;
@@ -102,7 +103,8 @@ internal sealed class SwapCleanup(MySqlSession session, IReadOnlyList<TablePlan>
 
     private async Task NameChecksAsync(TableCopy copy, TableText create, CancellationToken cancellationToken)
     {
-        var (table, present) = (copy.Plan, await ConstraintsAsync("CHECK", cancellationToken));
+        var table = copy.Plan;
+        var present = await ConstraintsAsync("CHECK", cancellationToken);
         var clauses = copy.ChecksOf(create)
             .Where(check => !present.Contains((table.Target, table.Name, check.Name)))
             .Select(check =>

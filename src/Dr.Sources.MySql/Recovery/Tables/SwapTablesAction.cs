@@ -34,7 +34,8 @@ internal sealed class SwapTablesAction(TargetServer server, PointScripts scripts
         var tables = context.Plan.RequiredMySql.Tables!;
         var copies = await TableCopy.ReadAsync(scripts, tables, cancellationToken);
         await using var session = await server.OpenAsync(tables[0].Target, cancellationToken);
-        var (locks, cleanup) = (new BriefLocks(session, context.Report, clock), new SwapCleanup(session, tables));
+        var locks = new BriefLocks(session, context.Report, clock);
+        var cleanup = new SwapCleanup(session, tables);
         var names = tables.Select(table => (table.Target, table.Name)).ToList();
 
         // One swap at a time. The session of a killed process holds this until the server has finished its procedure.
@@ -103,7 +104,8 @@ internal sealed class SwapTablesAction(TargetServer server, PointScripts scripts
         CancellationToken cancellationToken
     )
     {
-        var (tables, inventory) = (context.Plan.RequiredMySql.Tables!, context.Plan.Inventory.RequiredMySql);
+        var tables = context.Plan.RequiredMySql.Tables!;
+        var inventory = context.Plan.Inventory.RequiredMySql;
         var names = tables.Select(table => (table.Target, table.Name)).ToList();
         File.Delete(FileOf(context));
         await UndoAsync();

@@ -30,7 +30,8 @@ internal sealed record TableRelations(
     )
     {
         RefuseUnfinished(copies[0].Plan, live);
-        var (keys, code) = (new KeyRelations(copies, live, inventory), new CodeRelations(copies, live));
+        var keys = new KeyRelations(copies, live, inventory);
+        var code = new CodeRelations(copies, live);
         return new TableRelations(
             [.. copies.Select(copy => copy.Plan)],
             keys.Decide(),

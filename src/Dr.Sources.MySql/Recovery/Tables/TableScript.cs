@@ -90,7 +90,8 @@ internal sealed record TableScript(
         CancellationToken cancellationToken
     )
     {
-        var (skipped, head) = (InsertHead(tables.From).Length, InsertHead(tables.To));
+        var skipped = InsertHead(tables.From).Length;
+        var head = InsertHead(tables.To);
         return VisitRowsAsync(
             scripts,
             data,

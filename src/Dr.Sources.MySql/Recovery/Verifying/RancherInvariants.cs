@@ -59,7 +59,8 @@ internal sealed class RancherInvariants(MySqlSession session, SchemaModel model)
             return false;
         }
 
-        var (table, value) = (Sql.Name(schema, Settings), Sql.Text(url.OriginalString));
+        var table = Sql.Name(schema, Settings);
+        var value = Sql.Text(url.OriginalString);
         await session.ExecuteAsync($"DELETE FROM {table} WHERE name = {Sql.Text(HostUrl)}", moving, cancellationToken);
         await session.ExecuteAsync(
             $"INSERT INTO {table} (name, value) VALUES ({Sql.Text(HostUrl)}, {value})",
@@ -93,7 +94,8 @@ internal sealed class RancherInvariants(MySqlSession session, SchemaModel model)
             Looking,
             cancellationToken
         );
-        var (changes, different) = (row!.Number("changes"), row.Number("different"));
+        var changes = row!.Number("changes");
+        var different = row.Number("different");
         return changes != different
                 ? Schema(
                     log,

@@ -20,7 +20,8 @@ internal sealed class VerifyAction(TargetServer server, PointScripts? scripts) :
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var (seen, findings) = (new List<SchemaObservation>(), new List<Finding>());
+        var seen = new List<SchemaObservation>();
+        var findings = new List<Finding>();
         foreach (var schema in context.Plan.RequiredMySql.Schemas)
         {
             var (observation, found) = await VerifyAsync(context, schema, cancellationToken);
