@@ -84,7 +84,7 @@ all_projects() {
 needs_servers() {
   local project
   for project in "${projects[@]}"; do
-    case "$project" in Dr.Core.Tests | Dr.Architecture.Tests | Dr.Sources.Keys.Tests) ;; *) return 0 ;; esac
+    case "$project" in Dr.Core.Tests | Dr.Node.Tests | Dr.Architecture.Tests | Dr.Sources.Keys.Tests) ;; *) return 0 ;; esac
   done
   return 1
 }
@@ -95,6 +95,7 @@ prepare_tools() {
   eng/mariadb.sh
   eng/kubernetes.sh 1.34.3
   eng/restic.sh
+  eng/node.sh
   eng/sshd.sh
   eng/alerting.sh
   eng/mermaid.sh

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Installs the distribution packages that are missing, and only those.
-# Usage: eng/packages.sh quickstart | tests | lintian
+# Usage: eng/packages.sh quickstart | tests | node | node-arm64 | lintian
 #   quickstart: almost nothing; stock etcd, MariaDB and Kubernetes are fetched without installing them
 #   tests:      the container engine, the tools that build the lab, and the stock tools and servers that Dr must work with
+#   node:       the linker and the static C library for dr-node; node-arm64 has those for that CPU
 #   lintian:    the checker for the Debian package, which only the slow tier needs
 # Dr itself needs none of them.
 
@@ -13,8 +14,10 @@ packages_for() {
   case "$1" in
     quickstart) echo "ca-certificates" ;;
     tests) echo "ca-certificates curl jq docker.io debootstrap age zstd bzip2 xz-utils openssl s3cmd awscli python3-jsonschema systemd-container iproute2 openssh-client postgresql sqlite3 bindfs prometheus-alertmanager chromium shellcheck" ;;
+    node) echo "gcc libc6-dev binutils" ;;
+    node-arm64) echo "clang-14 gcc-aarch64-linux-gnu libc6-dev-arm64-cross" ;;
     lintian) echo "lintian" ;;
-    *) fail "'$1' is not a valid package list" "use: eng/packages.sh quickstart | tests | lintian" ;;
+    *) fail "'$1' is not a valid package list" "use: eng/packages.sh quickstart | tests | node | node-arm64 | lintian" ;;
   esac
 }
 

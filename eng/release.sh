@@ -17,7 +17,7 @@ HINT="read the errors above; the .NET 10 SDK is needed: dotnet --version"
 
 is_fresh() {
   [ -f "$SUMS" ] && [ "$(cat "$FOLDER/.revision")" = "$(revision)" ] &&
-    [ -z "$(find src CHANGELOG.md docs runbooks deploy eng/{release,deb,man-page,restic,etcd}.sh Directory.*.props Directory.*.targets \
+    [ -z "$(find src CHANGELOG.md docs runbooks deploy eng/{release,node,deb,man-page,restic,etcd}.sh Directory.*.props Directory.*.targets \
       -type f -newer "$SUMS" -print -quit)" ]
 }
 
@@ -92,6 +92,7 @@ release() {
   rm -rf "$FOLDER"
   mkdir -p "$FOLDER/new"
   revision >"$FOLDER/.revision"
+  eng/node.sh --release
   step "publishing both programs" "$HINT" publish_both
   add_restic
   add_etcd

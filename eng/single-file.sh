@@ -11,13 +11,14 @@ FOLDER="$DR_ROOT/artifacts/single-file"
 is_fresh() {
   [ -x "$FOLDER/dr-restore" ] && [ "$(cat "$FOLDER/.revision" 2>/dev/null)" = "$(revision)" ] &&
     [ -z "$(find src eng/FindingCodes.targets \
-      deploy/hardware docs/reference/schema docs/reference/findings.md eng/single-file.sh Directory.*.props Directory.*.targets -type f -newer "$FOLDER/dr-restore" -print -quit)" ]
+      deploy/hardware docs/reference/schema docs/reference/findings.md eng/{single-file,node}.sh Directory.*.props Directory.*.targets -type f -newer "$FOLDER/dr-restore" -print -quit)" ]
 }
 
 publish() {
   is_fresh && return
   mkdir -p "$FOLDER"
   revision >"$FOLDER/started"
+  eng/node.sh --release
   # Uses a separate build folder, so that a concurrent test build is not disturbed. The compiler settings match
   # eng/release.sh, so its build output is reused.
   step "publishing src/Dr.Restore as one file" "read the errors above; the .NET 10 SDK is needed: dotnet --version" \

@@ -24,7 +24,7 @@ internal static class Solution
     /// <summary>From the lowest to the highest.</summary>
     public static readonly Assembly[][] Layers =
     [
-        [Core],
+        [Core, Assembly.Load("Dr.Node")],
         [Infrastructure],
         [Modules],
         [Assembly.Load("Dr.LiveCluster")],

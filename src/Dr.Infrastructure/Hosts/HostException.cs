@@ -3,7 +3,7 @@ using Dr.Errors;
 namespace Dr.Infrastructure.Hosts;
 
 /// <summary>An operation on a host failed.</summary>
-public sealed class HostException(string message, string hint, Exception? innerException = null)
+public class HostException(string message, string hint, Exception? innerException = null)
     : DrException(ErrorCode.Failed, message, hint, innerException)
 {
     /// <summary>Whether the host could not be reached. This may be temporary, as during a reboot.</summary>

@@ -1,0 +1,125 @@
+using System.Text;
+using Dr.Node.Linux;
+
+namespace Dr.Node.Files;
+
+/// <summary>An entry below the root of a <see cref="FileWalk"/>, or that root.</summary>
+/// <param name="Path">Relative to the root.</param>
+/// <param name="Parent">Open until the walk continues; null for the root.</param>
+/// <param name="IsRead">False if its status, or the entries of a directory, could not be read.</param>
+internal readonly record struct WalkedEntry(
+    byte[] Path,
+    OpenDirectory? Parent,
+    FileName Name,
+    FileStatus Status,
+    bool IsRead
+)
+{
+    public string PathText => Encoding.UTF8.GetString(Path);
+}
+
+/// <summary>Visits all entries below a directory in the order of <see cref="ComparePaths"/>, so that two walks can be compared as streams.</summary>
+/// <param name="skipped">Patterns for the names of entries that are left out, with all that is below them.</param>
+internal sealed class FileWalk(OpenDirectory root, IEnumerable<string> skipped)
+{
+    // PATH_MAX. restic cannot read a longer path either, and the limit bounds the depth.
+    private const int MaxPathBytes = 4096;
+
+    private readonly FileName[] _skipped = [.. skipped.Select(pattern => new FileName(pattern))];
+    private readonly Stack<Level> _levels = new();
+
+    /// <summary>The names of the root's entries that were left out.</summary>
+    public List<string> SkippedInRoot { get; } = [];
+
+    /// <summary>Orders by bytes, with all that is below a directory directly after it.</summary>
+    public static int ComparePaths(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right)
+    {
+        var common = left.CommonPrefixLength(right);
+        if (common == left.Length || common == right.Length)
+        {
+            return left.Length - right.Length;
+        }
+
+        return Rank(left[common]) - Rank(right[common]);
+
+        static int Rank(byte letter) => letter == '/' ? 0 : letter;
+    }
+
+    public IEnumerable<WalkedEntry> Run(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var itself = new FileName(".");
+            var status = FileStatus.Of(root.Handle);
+            yield return new WalkedEntry([], null, itself, status, TryEnter(root, itself, []));
+            while (_levels.TryPeek(out var level))
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                if (!level.Names.MoveNext())
+                {
+                    _levels.Pop().Directory.Dispose();
+                }
+                else if (Visit(level, level.Names.Current) is { } entry)
+                {
+                    yield return entry;
+                }
+            }
+        }
+        finally
+        {
+            while (_levels.TryPop(out var level))
+            {
+                level.Directory.Dispose();
+            }
+        }
+    }
+
+    /// <returns>Null if the entry is skipped, or was deleted meanwhile.</returns>
+    private WalkedEntry? Visit(Level level, FileName name)
+    {
+        var isInRoot = level.Path.Length == 0;
+        if (name.MatchesAny(_skipped))
+        {
+            if (isInRoot)
+            {
+                SkippedInRoot.Add(name.ToString());
+            }
+
+            return null;
+        }
+
+        byte[] path = isInRoot ? [.. name.Bytes] : [.. level.Path, (byte)'/', .. name.Bytes];
+        if (!FileStatus.TryRead(level.Directory.Handle, name, out var status))
+        {
+            var isDeleted = Libc.LastError == Libc.NoEntry;
+            return isDeleted ? null : new WalkedEntry(path, level.Directory, name, default, IsRead: false);
+        }
+
+        var isRead = !status.IsDirectory || TryEnter(level.Directory, name, path);
+        return new WalkedEntry(path, level.Directory, name, status, isRead);
+    }
+
+    private bool TryEnter(OpenDirectory parent, FileName name, byte[] path)
+    {
+        if (path.Length > MaxPathBytes)
+        {
+            return false;
+        }
+
+        OpenDirectory? directory = null;
+        try
+        {
+            directory = parent.OpenChild(name);
+            _levels.Push(new Level(directory, path, directory.ReadNames().GetEnumerator()));
+            return true;
+        }
+        catch (IOException)
+        {
+            // It may not be read, or is no longer a directory.
+            directory?.Dispose();
+            return false;
+        }
+    }
+
+    private sealed record Level(OpenDirectory Directory, byte[] Path, IEnumerator<FileName> Names);
+}

@@ -1,0 +1,64 @@
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace Dr.Node.Linux;
+
+/// <summary><c>struct statx</c>, which has the same layout on every CPU.</summary>
+[StructLayout(LayoutKind.Explicit, Size = 256)]
+internal readonly struct FileStatus
+{
+    private const int TypeMask = 0xF000;
+    private const int DirectoryType = 0x4000;
+    private const int FileType = 0x8000;
+
+    // Flags and fields of statx(2).
+    private const int NoFollow = 0x100;
+    private const int NoAutomount = 0x800;
+    private const int EmptyPath = 0x1000;
+    private const uint BasicFields = 0x7FF;
+
+    [FieldOffset(20)]
+    public readonly uint User;
+
+    [FieldOffset(24)]
+    public readonly uint Group;
+
+    [FieldOffset(28)]
+    public readonly ushort Mode;
+
+    [FieldOffset(32)]
+    public readonly long Inode;
+
+    [FieldOffset(40)]
+    public readonly long Size;
+
+    [FieldOffset(96)]
+    public readonly FileTime Changed;
+
+    [FieldOffset(112)]
+    public readonly FileTime Modified;
+
+    [FieldOffset(136)]
+    public readonly long Device;
+
+    public bool IsDirectory => (Mode & TypeMask) == DirectoryType;
+
+    public bool IsRegularFile => (Mode & TypeMask) == FileType;
+
+    /// <exception cref="IOException">The file system does not answer.</exception>
+    public static FileStatus Of(SafeFileHandle file) =>
+        Libc.Status(file, [0], EmptyPath, BasicFields, out var status) == 0
+            ? status
+            : throw Libc.Failure("read the status of a file");
+
+    /// <summary>For an entry of a directory. A link is not followed.</summary>
+    /// <returns>False if it cannot be read; <see cref="Libc.LastError"/> then has the reason.</returns>
+    public static bool TryRead(SafeFileHandle directory, FileName name, out FileStatus status) =>
+        Libc.Status(directory, name.Terminated, NoFollow | NoAutomount, BasicFields, out status) == 0;
+
+    public bool IsSameFile(FileStatus other) => Device == other.Device && Inode == other.Inode;
+}
+
+/// <summary><c>struct statx_timestamp</c>.</summary>
+[StructLayout(LayoutKind.Sequential)]
+internal readonly record struct FileTime(long Seconds, uint Nanoseconds);

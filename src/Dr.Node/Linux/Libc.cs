@@ -1,0 +1,116 @@
+using System.Runtime.InteropServices;
+using Dr.Node.Protocol;
+using Microsoft.Win32.SafeHandles;
+
+namespace Dr.Node.Linux;
+
+/// <summary>The calls of the C library that .NET lacks. Names are bytes that end with a zero, because they need not be valid UTF-8.</summary>
+internal static partial class Libc
+{
+    // Values of errno.
+    public const int NotPermitted = 1;
+    public const int NoEntry = 2;
+    public const int Interrupted = 4;
+    public const int AccessDenied = 13;
+    public const int NotDirectory = 20;
+    public const int NoSpace = 28;
+
+    // Signals.
+    public const int Kill = 9;
+    public const int Terminate = 15;
+
+    // Flags of open(2).
+    public const int NonBlocking = 0x800;
+    public const int CloseOnExec = 0x80000;
+    public const int OnlyPath = 0x200000;
+
+    public static readonly bool IsArm64 = RuntimeInformation.ProcessArchitecture == Architecture.Arm64;
+    public static readonly int OnlyDirectory = IsArm64 ? 0x4000 : 0x10000;
+    public static readonly int NoFollow = IsArm64 ? 0x8000 : 0x20000;
+
+    public static int LastError => Marshal.GetLastPInvokeError();
+
+    /// <summary>The exception for the last call that has failed.</summary>
+    public static RequestFailedException Failure(string attempt)
+    {
+        var error = LastError;
+        var kind = error switch
+        {
+            NoEntry or NotDirectory => FailureKind.NotFound,
+            AccessDenied or NotPermitted => FailureKind.AccessDenied,
+            NoSpace => FailureKind.NoSpace,
+            _ => FailureKind.Other,
+        };
+        return new RequestFailedException(kind, $"cannot {attempt}: {Marshal.GetPInvokeErrorMessage(error)}");
+    }
+
+    [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int Open(string path, int flags);
+
+    [LibraryImport("libc", EntryPoint = "openat", SetLastError = true)]
+    public static partial int OpenAt(SafeFileHandle directory, ReadOnlySpan<byte> name, int flags);
+
+    [LibraryImport("libc", EntryPoint = "getdents64", SetLastError = true)]
+    public static partial nint ReadDirectory(SafeFileHandle directory, Span<byte> buffer, nint size);
+
+    [LibraryImport("libc", EntryPoint = "statx", SetLastError = true)]
+    public static partial int Status(
+        SafeFileHandle directory,
+        ReadOnlySpan<byte> name,
+        int flags,
+        uint fields,
+        out FileStatus status
+    );
+
+    [LibraryImport("libc", EntryPoint = "fstatfs", SetLastError = true)]
+    public static partial int FileSystemStatus(SafeFileHandle file, out FileSystemStatus status);
+
+    [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
+    public static partial int Lock(SafeFileHandle file, int command, in LockedRange range);
+
+    [LibraryImport("libc", EntryPoint = "fchown", SetLastError = true)]
+    public static partial int ChangeOwner(SafeFileHandle file, uint user, uint group);
+
+    [LibraryImport("libc", EntryPoint = "fnmatch")]
+    public static partial int Match(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> name, int flags);
+
+    [LibraryImport("libc", EntryPoint = "kill", SetLastError = true)]
+    public static partial int Signal(int process, int signal);
+
+    [LibraryImport("libc", EntryPoint = "setsid", SetLastError = true)]
+    public static partial int StartSession();
+
+    [LibraryImport("libc", EntryPoint = "setpriority", SetLastError = true)]
+    public static partial int SetPriority(int kind, int who, int nice);
+
+    [LibraryImport("libc", EntryPoint = "syscall", SetLastError = true)]
+    public static partial long Call(long number, nint first, nint second, nint third);
+}
+
+/// <summary><c>struct statfs</c> of 64-bit Linux.</summary>
+[StructLayout(LayoutKind.Explicit, Size = 120)]
+internal readonly struct FileSystemStatus
+{
+    [FieldOffset(0)]
+    public readonly long Type;
+
+    [FieldOffset(16)]
+    public readonly long Blocks;
+
+    [FieldOffset(32)]
+    public readonly long AvailableBlocks;
+
+    [FieldOffset(72)]
+    public readonly long BlockSize;
+}
+
+/// <summary><c>struct flock</c> of 64-bit Linux. Its other fields are zero, which means a read lock at an absolute position.</summary>
+[StructLayout(LayoutKind.Explicit, Size = 32)]
+internal readonly struct LockedRange(long start, long length)
+{
+    [FieldOffset(8)]
+    public readonly long Start = start;
+
+    [FieldOffset(16)]
+    public readonly long Length = length;
+}

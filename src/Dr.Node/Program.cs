@@ -1,0 +1,29 @@
+using Dr.Node.Freezing;
+using Dr.Node.Linux;
+using Dr.Node.Protocol;
+using Dr.Node.Sessions;
+
+namespace Dr.Node;
+
+/// <summary>The program that Dr sends to a node, and runs there for one session at a time.</summary>
+internal static class Program
+{
+    private const int BadArguments = 2;
+
+    public static int Main(string[] arguments)
+    {
+        switch (arguments)
+        {
+            case [NodeCommands.Version]:
+                return 0;
+            case [NodeCommands.Serve, var seconds]:
+                new Supervisor(TimeSpan.FromSeconds(long.Parse(seconds))).Run();
+                return 0;
+            case [ThawGuard.Command, var milliseconds, .. var groups]:
+                return ThawGuard.Run(TimeSpan.FromMilliseconds(long.Parse(milliseconds)), groups);
+            default:
+                StandardStreams.Error.Write("dr-node is started by dr-service, and has no commands for users\n"u8);
+                return BadArguments;
+        }
+    }
+}

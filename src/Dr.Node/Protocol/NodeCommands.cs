@@ -1,0 +1,11 @@
+namespace Dr.Node.Protocol;
+
+/// <summary>The first argument of dr-node.</summary>
+public static class NodeCommands
+{
+    /// <summary>Exits with 0, which shows that the node can run the program.</summary>
+    public const string Version = "version";
+
+    /// <summary>Runs a session. The second argument is the number of seconds without a heartbeat after which it ends.</summary>
+    public const string Serve = "serve";
+}

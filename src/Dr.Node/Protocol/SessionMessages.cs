@@ -1,0 +1,66 @@
+namespace Dr.Node.Protocol;
+
+/// <summary>Shows that the session still has all that it held.</summary>
+public sealed record Ping : NodeRequest<Done>;
+
+/// <summary>Later requests and their programs give way to other processes, for the CPU, the disks and the memory.</summary>
+public sealed record LowerPriority : NodeRequest<Done>;
+
+/// <summary>Creates a private directory, which is removed when the session ends.</summary>
+/// <param name="Prefix">Its path, to which the id of the process is added.</param>
+public sealed record CreateWorkDirectory(string Prefix) : NodeRequest<WorkDirectory>;
+
+public sealed record WorkDirectory(string Path) : NodeMessage;
+
+/// <summary>
+/// Allows the session to use half of the free space of a directory. If that is too little now or later, the session ends with
+/// <see cref="FailureKind.NoSpace"/>.
+/// </summary>
+/// <param name="Process">Whose path <paramref name="Directory"/> is; null for the node's.</param>
+/// <param name="Needed">The bytes that the session is expected to use.</param>
+public sealed record ReserveSpace(ProcessKey? Process, string Directory, long Needed) : NodeRequest<SpaceReserved>
+{
+    /// <summary>The kubelet may watch this disk, and evict pods if it runs low.</summary>
+    public bool IsNodeDisk { get; init; } = true;
+
+    /// <summary>The most that it may use of a pod's temporary space; null for any other directory. Memory is never used.</summary>
+    public long? Limit { get; init; }
+}
+
+/// <param name="Directory">A path on the node that leads to the directory while the session lasts.</param>
+/// <param name="Scratch">The name of the scratch directory there. It does not exist yet, and is removed when the session ends.</param>
+public sealed record SpaceReserved(string Directory, string Scratch) : NodeMessage
+{
+    /// <summary>Begins the names of scratch directories.</summary>
+    public const string ScratchPrefix = ".dr-copy-";
+}
+
+/// <summary>Freezes containers until <see cref="ThawContainers"/>, the time limit or the end of the session.</summary>
+/// <param name="Ids">Without the name of the runtime.</param>
+public sealed record FreezeContainers(IReadOnlyList<string> Ids, TimeSpan Limit) : NodeRequest<Done>;
+
+/// <summary>Fails if they were thawed earlier.</summary>
+public sealed record ThawContainers : NodeRequest<Done>;
+
+public sealed record Done : NodeMessage;
+
+/// <summary>The reply to a request that has failed, or the last message of a session that the node has ended.</summary>
+/// <param name="Reason">It may name files.</param>
+public sealed record Failure(FailureKind Kind, string Reason) : NodeMessage;
+
+public enum FailureKind
+{
+    Other,
+    NotFound,
+    NotMounted,
+    AccessDenied,
+    NoSpace,
+    Locked,
+    ProcessEnded,
+
+    /// <summary>A program would run in a container with the privileges of the node's root.</summary>
+    RootInContainer,
+
+    /// <summary>The node did not reply in time. Only Dr reports this.</summary>
+    NoReply,
+}

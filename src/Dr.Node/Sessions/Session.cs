@@ -1,0 +1,209 @@
+using Dr.Node.Files;
+using Dr.Node.Freezing;
+using Dr.Node.Linux;
+using Dr.Node.Processes;
+using Dr.Node.Protocol;
+using Dr.Node.Sqlite;
+
+namespace Dr.Node.Sessions;
+
+/// <summary>Carries out Dr's requests, and owns all that they hold on the node.</summary>
+/// <param name="send">Sends a frame to Dr, from any thread.</param>
+/// <param name="end">Ends the session, from any thread.</param>
+internal sealed class Session(Action<Frame> send, Action<Failure> end, CancellationToken cancellationToken)
+    : IDisposable
+{
+    private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+    private const int BufferSize = 64 << 10;
+
+    private RunningProgram? _program;
+    private ContainerFreeze? _freeze;
+    private Volume? _volume;
+    private Hook? _deferredHook;
+    private SpaceReservation? _space;
+    private string? _workDirectory;
+
+    private Volume Volume => _volume ?? throw new InvalidOperationException("the session has no open volume");
+
+    private SpaceReservation Space =>
+        _space ?? throw new InvalidOperationException("the session has reserved no space");
+
+    /// <returns>Null if a program was started, which sends the reply when it ends.</returns>
+    public NodeMessage? Handle(NodeMessage message) =>
+        message switch
+        {
+            Ping => new Done(),
+            LowerPriority => Do(Priority.Lower),
+            CreateWorkDirectory request => Create(request),
+            ReserveSpace request => Reserve(request),
+            FreezeContainers request => Do(() => Freeze(request)),
+            ThawContainers => Do(Thaw),
+
+            OpenVolume request => Open(request),
+            CloseVolume => Do(Close),
+            ListFiles request => Volume.List(
+                request,
+                _workDirectory,
+                progress => send(Frame.Of(progress)),
+                cancellationToken
+            ),
+            FindFiles request => Volume.Find(request.Paths),
+            ResolvePaths request => PathResolver.Resolve(request),
+            CopySqlite request => Copy(request),
+            SendScratchFile request => Do(() => Send(request)),
+
+            ListProcesses request => ProcessTable.List(request),
+            ReadEnvironment request => ContainerEnvironment.Read(request.Process),
+            ListOpenFiles request => ProcessTable.ListOpenFiles(request.Process),
+            ReadProcessFile request => ProcessTable.ReadFile(request),
+            MeasureDirectory request => ProcessTable.Measure(request, cancellationToken),
+            RunProgram request => Start(request),
+            RunHook request => Start(request.Hook),
+            DeferHook request => Do(() => _deferredHook = request.Hook),
+            RunDeferredHook => Start(TakeDeferredHook() ?? throw new InvalidOperationException("no hook is deferred")),
+            _ => throw new InvalidOperationException($"{message.GetType().Name} is not a request"),
+        };
+
+    public void WriteToProgram(ReadOnlyMemory<byte> bytes) => _program?.Write(bytes);
+
+    /// <summary>Releases everything. What production waits for comes first, and what may hang on a mount comes last.</summary>
+    public void Dispose()
+    {
+        Action[] steps =
+        [
+            () => _freeze?.Dispose(),
+            () => _program?.Dispose(),
+            () => _volume?.Dispose(),
+            RunDeferredHookToEnd,
+            RemoveWorkDirectory,
+            () => _space?.Dispose(),
+        ];
+        foreach (var step in steps)
+        {
+            try
+            {
+                step();
+            }
+            catch (Exception)
+            {
+                // The other steps must still run, and no reply can be sent any more.
+            }
+        }
+    }
+
+    private static Done Do(Action action)
+    {
+        action();
+        return new Done();
+    }
+
+    private WorkDirectory Create(CreateWorkDirectory request)
+    {
+        _workDirectory = $"{request.Prefix}{Environment.ProcessId}";
+        RemoveWorkDirectory();
+        Directory.CreateDirectory(_workDirectory, Private);
+        return new WorkDirectory(_workDirectory);
+    }
+
+    private void RemoveWorkDirectory()
+    {
+        if (Directory.Exists(_workDirectory))
+        {
+            Directory.Delete(_workDirectory, recursive: true);
+        }
+    }
+
+    private SpaceReserved Reserve(ReserveSpace request)
+    {
+        if (request.Process is { } process)
+        {
+            ProcessTable.RequireRunning(process);
+        }
+
+        _space = SpaceReservation.Acquire(request, end);
+        return _space.Reply;
+    }
+
+    private void Freeze(FreezeContainers request)
+    {
+        _freeze = new ContainerFreeze(request);
+        _freeze.Freeze(cancellationToken);
+    }
+
+    private void Thaw()
+    {
+        var wasFrozen = _freeze?.Thaw() == true;
+        _freeze = null;
+        if (!wasFrozen)
+        {
+            throw new RequestFailedException(FailureKind.Other, "the containers were thawed earlier");
+        }
+    }
+
+    private VolumeOpened Open(OpenVolume request)
+    {
+        _volume = Volume.Open(request);
+        return new VolumeOpened(_volume.Path);
+    }
+
+    private void Close()
+    {
+        using var volume = Volume;
+        _volume = null;
+        volume.RequireMounted();
+    }
+
+    private SqliteCopied Copy(CopySqlite request)
+    {
+        Directory.CreateDirectory(Space.ScratchPath, Private);
+        using var directory = Volume.Root.OpenBelow(Path.GetDirectoryName(request.Path) ?? "");
+        var target = Path.Combine(Space.ScratchPath, request.Name);
+        var copies = new SqliteCopier(directory, Path.GetFileName(request.Path), target).Run(cancellationToken);
+        return new SqliteCopied(copies.ConvertAll(path => Path.GetFileName(path)));
+    }
+
+    private void Send(SendScratchFile request)
+    {
+        using var file = File.OpenRead(Path.Combine(Space.ScratchPath, request.Name));
+        var buffer = new byte[BufferSize];
+        for (int count; (count = file.Read(buffer)) > 0; )
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            send(new Frame(FrameKind.Bytes, buffer.AsMemory(0, count)));
+        }
+    }
+
+    private NodeMessage? Start(RunProgram request)
+    {
+        _program = new RunningProgram(ProgramLaunch.Of(request), send);
+        if (request.IsExpendable)
+        {
+            Priority.MakeExpendable(_program.Id);
+        }
+
+        if (request.Input is not null)
+        {
+            _program.Write(request.Input);
+            _program.CloseInput();
+        }
+
+        return null;
+    }
+
+    private NodeMessage? Start(Hook hook)
+    {
+        _program = new RunningProgram(ProgramLaunch.Of(hook), send);
+        _program.CloseInput();
+        return null;
+    }
+
+    private Hook? TakeDeferredHook() => Interlocked.Exchange(ref _deferredHook, null);
+
+    private void RunDeferredHookToEnd()
+    {
+        if (TakeDeferredHook() is { } hook)
+        {
+            new RunningProgram(ProgramLaunch.Of(hook), send).Dispose();
+        }
+    }
+}
