@@ -1,13 +1,11 @@
 using System.Text.Json.Nodes;
 using Dr.Errors;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
 using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Planning;
-using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Recovery;
 
@@ -23,16 +21,23 @@ internal sealed class ClaimFill
     private readonly ClaimHold _hold;
     private readonly TemporaryClaim _temporary;
     private readonly OtherRecords _others;
+    private readonly ClaimWrite _write;
     private readonly string _record;
 
     public ClaimFill(ApiClient api, StepContext context, VolumeFill fill)
     {
         var name = HelperPod.NameOf(ClusterStorage.HelperPrefix, $"{context.Plan.Run} {fill.Claim}");
-        (_api, _context, Fill, _objects) = (api, context, fill, new VolumeObjects(api, context.Folder));
+        _api = api;
+        _context = context;
+        Fill = fill;
+        _objects = new VolumeObjects(api, context.Folder);
         _mounted = VolumeObjects.ClaimOf(IsHeld ? $"{ClusterStorage.TemporarySpace}/{name}" : fill.Claim);
         _pod = new HelperPod(api, new ObjectName(ApiTypes.Pods, _mounted.Namespace, name));
-        (_hold, _temporary) = (new(api, context, fill), new(api, _objects, _mounted, fill.Claim));
-        (_others, _record) = (new(api, _objects, fill.Claim), Path.Combine(context.Folder, $"{name}.json"));
+        _hold = new ClaimHold(api, context, fill);
+        _temporary = new TemporaryClaim(api, _objects, _mounted, fill.Claim);
+        _others = new OtherRecords(api, _objects, fill.Claim);
+        _write = new ClaimWrite(api, context, fill, _hold, _pod);
+        _record = Path.Combine(context.Folder, $"{name}.json");
     }
 
     public VolumeFill Fill { get; }
@@ -121,7 +126,9 @@ internal sealed class ClaimFill
         ClusterPod pod;
         try
         {
-            await (IsHeld ? BorrowAsync(node, storageClass, cancellationToken) : RefuseUsedAsync(cancellationToken));
+            await (
+                IsHeld ? BorrowAsync(node, storageClass, cancellationToken) : _write.RefuseUsedAsync(cancellationToken)
+            );
             var description = _pod.Describe(_mounted.Name, await nodes.FindImageAsync(), node) with
             {
                 Nodes = nodes.Allowed,
@@ -147,9 +154,14 @@ internal sealed class ClaimFill
             await _hold.NoteAsync(name, cancellationToken);
         }
 
-        return (Fill.IsNew || Fill.Replaces) && await _others.FindSharingAsync(name, cancellationToken) is { } refusal
-            ? throw refusal
-            : await WriteAsync(nodes, pod, name, cancellationToken);
+        var sharing = Fill.IsNew || Fill.Replaces ? await _others.FindSharingAsync(name, cancellationToken) : [];
+        if (_others.RefusalOf(sharing) is { } refusal)
+        {
+            throw refusal;
+        }
+
+        await _others.DeleteEarlierAsync(sharing, cancellationToken);
+        return await _write.RunAsync(nodes, pod, name, cancellationToken);
     }
 
     private async Task BorrowAsync(JsonObject? node, JsonObject? storageClass, CancellationToken cancellationToken)
@@ -168,7 +180,8 @@ internal sealed class ClaimFill
             var poll = new Poll(_api.Clock, Timeout) { Progress = Report };
             volume = await _hold.ProvisionAsync(provisioner, node.TextAt("metadata", "name"), poll, cancellationToken);
             await _temporary.RetainAsync(volume, cancellationToken);
-            if (await _others.FindSharingAsync(volume, cancellationToken) is { } refusal)
+            var sharing = await _others.FindSharingAsync(volume, cancellationToken);
+            if (_others.RefusalOf(sharing) is { } refusal)
             {
                 // Only its object is deleted, so that nothing is left whose removal would delete the other volume's files.
                 await _hold.WithdrawAsync(cancellationToken);
@@ -176,79 +189,11 @@ internal sealed class ClaimFill
                 throw refusal;
             }
 
+            await _others.DeleteEarlierAsync(sharing, cancellationToken);
             await _hold.NoteAsync(volume, cancellationToken);
         }
 
         await _temporary.CreateAsync(held, volume, cancellationToken);
-    }
-
-    private async Task<FilledVolume> WriteAsync(
-        FillNodes nodes,
-        ClusterPod pod,
-        string name,
-        CancellationToken cancellationToken
-    )
-    {
-        var volume = new ClusterVolume(
-            await _api.FindAsync(VolumeObjects.NameOf(name), cancellationToken) ?? throw NotMounted(pod)
-        );
-        var result = new FilledVolume(Fill.Claim, name)
-        {
-            IsUnpinned = volume is { Path: not null, HasAffinity: false } && nodes.Count > 1,
-        };
-        NodeRestic node;
-        try
-        {
-            node = await nodes.OnAsync(pod.Node!, Fill.Snapshot);
-        }
-        catch (HostException) when (Fill is { Mode: FillMode.RetainedStorage, Replaces: false })
-        {
-            return result with { IsKept = true, IsUnread = true };
-        }
-
-        var mount = (await KubeletMounts.ReadAsync(node.Host, null, cancellationToken)).Find(name, pod.Uid);
-        // The kubelet does not mount a hostPath volume, such as those of the local-path provisioner.
-        var target = new VolumeTarget(
-            Fill.Snapshot,
-            name,
-            mount ?? volume.Path ?? throw NotMounted(pod),
-            pod.Node!,
-            pod.Node!
-        );
-        _context.Report($"{Fill.Claim}, {HumanText.Size(Fill.Snapshot.Bytes)}, on {pod.Node}");
-        var files = new NodeVolume(_context.Plan.Run, target, node.Folder, mount is not null);
-        return await RestoreFilesAsync(node, files, result, cancellationToken);
-    }
-
-    private async Task<FilledVolume> RestoreFilesAsync(
-        NodeRestic node,
-        NodeVolume files,
-        FilledVolume result,
-        CancellationToken cancellationToken
-    )
-    {
-        var clone = new CloneFiles(node.Host, files, _context.Plan, Fill.Snapshot);
-        var (state, refused) = await files.StageAsync(node, !Fill.Replaces, cancellationToken);
-        if (state == VolumeScripts.Kept)
-        {
-            return result with { IsKept = true, OfClone = await clone.InspectAsync(cancellationToken) };
-        }
-
-        await (IsHeld ? _hold.ReadAsync(cancellationToken) : RefuseUsedAsync(cancellationToken));
-        // A backup must not take the last snapshot for the current state.
-        await _objects.AnnotateAsync(
-            _hold.Name,
-            new() { [HeldClaims.FilledBy] = $"{_context.Plan.Run}" },
-            cancellationToken
-        );
-        var redirected = await clone.RedirectAsync(cancellationToken);
-        var old = await files.PlaceAsync(node.Host, cancellationToken);
-        return result with
-        {
-            OldData = [.. old.Select(path => $"{Fill.Claim}:/{Path.GetFileName(path)}")],
-            RefusedAttributes = refused,
-            OfClone = [.. redirected, .. await clone.InspectAsync(cancellationToken)],
-        };
     }
 
     /// <returns>The filled volume, if the claim has it. An earlier release gave it the name of the lost one.</returns>
@@ -259,20 +204,6 @@ internal sealed class ClaimFill
         && (name == filled.Volume || claim.Annotation("dr-restore/refilled") == $"{_context.Plan.Run}")
             ? name
             : null;
-
-    private async Task RefuseUsedAsync(CancellationToken cancellationToken) =>
-        VolumesPlanner.RefuseUsed(
-            Fill.Claim,
-            (await ClusterStorage.ReadUsersAsync(_api, Fill.Claim, null, cancellationToken)).Where(pod =>
-                pod.Name != _pod.Name
-            )
-        );
-
-    private HostException NotMounted(ClusterPod pod) =>
-        new(
-            $"cannot restore the volume {Fill.Claim}: {pod.Node} has not mounted it for the helper pod {_pod.Name}",
-            $"check that the address of {pod.Node} leads to that node"
-        );
 
     private void Report(string state) => _context.Report($"{Fill.Claim}: {state}");
 

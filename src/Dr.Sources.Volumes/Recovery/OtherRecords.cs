@@ -11,29 +11,34 @@ namespace Dr.Sources.Volumes.Recovery;
 /// <param name="claim"><c>NAMESPACE/CLAIM</c>.</param>
 internal sealed class OtherRecords(ApiClient api, VolumeObjects objects, string claim)
 {
-    /// <summary>Removes the objects of the claim's earlier volumes that have the same storage. They are kept in the run's folder.</summary>
-    /// <returns>The error if the storage is also that of another volume; otherwise null.</returns>
-    public async Task<DrException?> FindSharingAsync(string name, CancellationToken cancellationToken)
+    /// <summary>The other PersistentVolumes that have the storage of this one.</summary>
+    public async Task<List<ClusterVolume>> FindSharingAsync(string name, CancellationToken cancellationToken)
     {
         var volumes = await api.ListAsync(ApiTypes.Volumes, volume => new ClusterVolume(volume), cancellationToken);
         var own = volumes.FirstOrDefault(volume => volume.Volume == name);
-        var sharing = volumes.Where(volume => volume != own && own?.Covers(volume) == true).ToList();
-        if (sharing.Find(volume => !IsEarlier(volume.Content)) is { } other)
-        {
-            return new DrException(
+        return [.. volumes.Where(volume => volume != own && own?.Covers(volume) == true)];
+    }
+
+    /// <param name="sharing">From <see cref="FindSharingAsync"/>.</param>
+    /// <returns>The error if one of them is not an earlier volume of the claim; otherwise null.</returns>
+    public DrException? RefusalOf(IEnumerable<ClusterVolume> sharing) =>
+        sharing.FirstOrDefault(volume => !IsEarlier(volume.Content)) is { } other
+            ? new DrException(
                 ErrorCode.Failed,
                 $"will not restore the volume {claim}: it has the same storage as the PersistentVolume {other.Volume} of {OwnerOf(other.Content) ?? "no claim"}",
                 "make the storage class give each claim a path of its own, or choose another class with --storage-class"
-            );
-        }
+            )
+            : null;
 
-        foreach (var earlier in sharing)
+    /// <summary>Deletes the objects of the claim's earlier volumes. They are kept in the run's folder.</summary>
+    /// <param name="sharing">From <see cref="FindSharingAsync"/>.</param>
+    public async Task DeleteEarlierAsync(IEnumerable<ClusterVolume> sharing, CancellationToken cancellationToken)
+    {
+        foreach (var earlier in sharing.Where(volume => IsEarlier(volume.Content)))
         {
             await objects.SaveOnceAsync(earlier, cancellationToken);
             await objects.DeleteAsync(VolumeObjects.NameOf(earlier.Volume), cancellationToken);
         }
-
-        return null;
     }
 
     /// <summary>
