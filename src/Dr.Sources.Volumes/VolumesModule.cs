@@ -15,6 +15,7 @@ using Dr.Retention;
 using Dr.Runs;
 using Dr.Sources.Volumes.Browsing;
 using Dr.Sources.Volumes.Capture;
+using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Engines;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
@@ -33,6 +34,8 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
 
     public VolumesModule()
         : this(VolumeTools.Standard) { }
+
+    internal EngineCatalog Engines { get; init; } = BuiltInEngines.Catalog;
 
     public string Name => VolumesFacts.Source;
 
@@ -57,7 +60,10 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
     public IReadOnlyList<(string Prefix, string Page)> Runbooks => [("volumes.", "alerts.md#volumes")];
 
     public IConfiguredSource? Configure(YamlSection cluster) =>
-        cluster.Section(Name, section => VolumeOptions.Bind(section, cluster.Has(RestoreParts.Objects), tools));
+        cluster.Section(
+            Name,
+            section => VolumeOptions.Bind(section, cluster.Has(RestoreParts.Objects), new(tools, Engines))
+        );
 
     public Inventory ReadInventory(YamlSection root, Inventory inventory) =>
         inventory with
@@ -143,7 +149,7 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
     /// <remarks>It restores the files of the claims that the same plan restores.</remarks>
     public Inventory Target(ItemRequest request, Inventory inventory)
     {
-        var options = request.Sources.OfType<VolumeOptions>().FirstOrDefault() ?? new(tools);
+        var options = request.Sources.OfType<VolumeOptions>().FirstOrDefault() ?? new(tools, Engines);
         return inventory with
         {
             Volumes = new()
@@ -189,9 +195,9 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
             new(context.Variable("PATH")),
             context.Clock
         ).FindAllAsync(
-            from stored in await newest() is { } manifest ? StoredDatabase.Of(VolumesFacts.Of(manifest)) : []
+            from stored in await newest() is { } manifest ? StoredDatabase.Of(VolumesFacts.Of(manifest), Engines) : []
             where !stored.Snapshot.IgnoresDatabases
-            select (stored.Name, stored.Database.Engine, stored.Database.Version),
+            select (stored.Name, stored.Engine, stored.Database.Version),
             cancellationToken
         );
         return servers.ConvertAll(server => new RequiredProgram(server.Name, server.Purpose, server.Path, server.Hint)
@@ -234,14 +240,14 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
     }
 
     public IEnumerable<ProofRow> DatabasesIn(Manifest manifest) =>
-        StoredDatabase.Of(VolumesFacts.Of(manifest)).Select(database => database.Row);
+        StoredDatabase.Of(VolumesFacts.Of(manifest), Engines).Select(database => database.Row);
 
     public async Task<ProvenItems?> ProveDatabasesAsync(
         ProofContext context,
         RestoreSource.FromPoint source,
         IProgress<RunEvent> progress,
         CancellationToken cancellationToken
-    ) => await new DatabaseProof(tools, context, source, progress).RunAsync(cancellationToken);
+    ) => await new DatabaseProof(tools, Engines, context, source, progress).RunAsync(cancellationToken);
 
     public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) =>
         new VolumeBrowser(tools, source, scratch);

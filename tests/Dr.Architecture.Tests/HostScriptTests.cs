@@ -12,17 +12,13 @@ public sealed partial class HostScriptTests
 
     private const string OfDetachedServices = "alive";
 
-    private const string OfNodeRestic = "lower stock";
+    private const string OfNodeRestic = "stock";
 
-    private const string OfMySqlLogin = "sql";
-    private const string OfSqliteScript = "copy";
     private const string OfAwk = "print";
-
-    private const string OfFileScan = "changes databases list";
 
     // why: every distribution with systemd has them, as awk, coreutils, diffutils, findutils, grep, sed, tar, util-linux, and with its C library
     private const string OfEveryHost =
-        "awk base64 cat chmod chown chroot cmp cp cut date dd df dirname env find findmnt flock getconf getent grep head id install ionice journalctl ln ls mkdir mkfifo mountpoint mv od readlink renice rm rmdir sed seq setsid sha256sum sleep sort stat sync systemctl systemd-escape tail tar timeout tr true uname uniq wc xargs";
+        "awk base64 cat chmod chown chroot cmp cp cut date dd df dirname env find findmnt flock getconf getent grep head id install ionice journalctl ln ls mkdir mkfifo mountpoint mv od readlink renice rm rmdir sed seq setsid sha256sum sleep sort stat sync systemctl systemd-escape tail tar timeout touch tr true uname uniq wc xargs";
 
     /// <summary>
     /// Programs that a host may lack, and their callers. Each entry needs a fallback, or a report that the program is missing.
@@ -57,13 +53,6 @@ public sealed partial class HostScriptTests
         "docker in service-functions.sh",
         "docker in start-containers.sh",
         "docker in start-units.sh",
-        // only for the hook of a volume, and only the one for the runtime of its pod; a missing one fails the hook
-        "crictl in CopyScript",
-        "ctr in CopyScript",
-        "docker in CopyScript",
-        // either one takes SQLite's locks; if both are missing, a finding says so
-        "perl in SqliteScript",
-        "python3 in SqliteScript",
         // any one names the pause image; otherwise the error asks for volumes.helperImage
         "crictl in PauseImage",
         "ctr in PauseImage",
@@ -87,7 +76,7 @@ public sealed partial class HostScriptTests
     public void A_program_that_a_host_may_lack_is_called_only_where_there_is_a_fallback() =>
         Assert.Equal(
             s_optional.Order(StringComparer.Ordinal),
-            SourceAndScriptFiles().SelectMany(Calls).Distinct().Order(StringComparer.Ordinal)
+            SourceAndScriptFiles().Where(IsForHost).SelectMany(Calls).Distinct().Order(StringComparer.Ordinal)
         );
 
     /// <summary>With the umask of a hardened host, a service could not enter the folder of its keys.</summary>
@@ -147,10 +136,7 @@ public sealed partial class HostScriptTests
             .. OfKubeadmShell.Split(' '),
             .. OfNodeRestic.Split(' '),
             OfDetachedServices,
-            OfMySqlLogin,
-            OfSqliteScript,
             OfAwk,
-            .. OfFileScan.Split(' '),
             .. Functions(file),
         ];
         return Scripts(file)
@@ -176,6 +162,10 @@ public sealed partial class HostScriptTests
     private static IEnumerable<string> SourceAndScriptFiles() =>
         Solution.SourceFiles("src").Concat(Solution.ScriptFiles("src"));
 
+    // An engine's scripts call its own programs, in its container or in a proof.
+    private static bool IsForHost(string file) =>
+        !file.Contains("/Dr.Sources.Volumes/Engines/", StringComparison.Ordinal);
+
     private static bool IsScript(string file) => file.EndsWith(".sh", StringComparison.Ordinal);
 
     private static IEnumerable<string> Scripts(string file)
@@ -188,7 +178,7 @@ public sealed partial class HostScriptTests
         source.Contains("HostCommand", StringComparison.Ordinal)
         || source.Contains("KubeadmShell", StringComparison.Ordinal)
         || source.Contains("NodeRestic", StringComparison.Ordinal)
-        || source.Contains("NodeBackup", StringComparison.Ordinal)
+        || source.Contains("SentProgram", StringComparison.Ordinal)
         || source.Contains("Restic.RunAsync", StringComparison.Ordinal)
             ? Script()
                 .Matches(source)

@@ -114,7 +114,7 @@ public sealed class KubeadmTests : IAsyncDisposable
         await _site.EventuallyAsync(
             "ssh",
             "1",
-            "! pgrep -x restic && grep after /srv/data/hooks && [ \"$(ls -A /var/lib/dr)\" = restic ]"
+            "! pgrep -x restic && grep after /srv/data/hooks && [ \"$(ls -A /var/lib/dr | grep -v ^dr-node)\" = restic ]"
         );
         await _site.LabAsync("ssh", "1", "rm /srv/data/large");
         (await _site.RunAsync("dr-service backup prod")).AssertExitCode(0);

@@ -1,5 +1,6 @@
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
+using Dr.Modules.Nodes;
 using Dr.Sources.Etcd.Browsing;
 using Dr.Sources.Etcd.Capture;
 using Dr.Sources.Etcd.Changes;
@@ -127,7 +128,9 @@ public sealed class KineTests : IDisposable
     private async Task<string> CopyAsync(string name)
     {
         var folder = _folder.SubFolder(name);
-        await KineDownload.RunAsync(new LocalHost("here", TimeProvider.System), Database, folder, Cancellation);
+        var host = new LocalHost("here", TimeProvider.System);
+        var node = await NodeProgram.InstallAsync(host, _folder.File("node"), Cancellation);
+        await KineDownload.RunAsync(node, Database, folder, Cancellation);
         await using var snapshot = LocalFiles.CreateReadable($"{folder}/snapshot.db");
         KineDatabase.Convert($"{folder}/state.db", snapshot, Cancellation);
         return snapshot.Name;

@@ -143,7 +143,7 @@ public sealed class FaultTests(SharedApiServer servers)
         var late = await fixture.RunAsync(1, "dr-service backup production");
 
         Assert.Contains("volumes.timeout", late.Error, StringComparison.Ordinal);
-        Assert.Equal("restic", await fixture.ShellAsync("ls -A node"));
+        await fixture.ShellAsync(VolumeFixture.NodeHasOnlyPrograms);
         fixture.Programs.Reconfigure("timeout: 3s", "timeout: 1h");
         fixture.Programs.Reconfigure("bandwidth: 1MiB", "bandwidth: 1GiB");
         await fixture.BackUpAsync();

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Dr.Node.Protocol;
 using Dr.Testing;
 using Dr.Testing.Servers;
 
@@ -45,7 +46,7 @@ public sealed class NfsTests(SharedApiServer servers) : IAsyncLifetime
         await _lab.BackUpAsync();
 
         // Only the header of the one file whose size a database could have.
-        Assert.Equal(20, await BytesReadAsync(mount));
+        Assert.Equal(FileSample.HeadSize, await BytesReadAsync(mount));
 
         await _node.ShellAsync($"echo c >{mount}/sub/deep/b");
         var third = await _lab.BackUpAsync();

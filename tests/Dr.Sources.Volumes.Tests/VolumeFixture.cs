@@ -5,6 +5,8 @@ using Dr.Infrastructure.Hosts;
 using Dr.Randomness;
 using Dr.Restore;
 using Dr.Service;
+using Dr.Sources.Volumes.Databases;
+using Dr.Sources.Volumes.Engines;
 using Dr.Sources.Volumes.Restic;
 using Dr.Testing.CommandLine;
 using Dr.Testing.Servers;
@@ -17,11 +19,14 @@ namespace Dr.Sources.Volumes.Tests;
 /// </summary>
 internal sealed class VolumeFixture : IDisposable
 {
+    /// <summary>A script that fails if a backup has left anything else in Dr's directory on the node.</summary>
+    public const string NodeHasOnlyPrograms = "ls -A node | xargs | grep -xE 'dr-node[.][0-9a-f]{12} restic'";
+
     private static int s_labs;
 
     private readonly ApiServer _server;
 
-    private VolumeFixture(ApiServer server, string resticFolder, TimeSpan stallTimeout)
+    private VolumeFixture(ApiServer server, string resticFolder, TimeSpan stallTimeout, EngineCatalog engines)
     {
         _server = server;
         var tools = new VolumeTools(resticFolder, TimeProvider.System, new SystemRandomSource())
@@ -38,7 +43,11 @@ internal sealed class VolumeFixture : IDisposable
         Programs = new ProgramFixture("volumes")
         {
             Clock = TimeProvider.System,
-            Modules = [.. SourceModules.BuiltIn.Where(module => module is not VolumesModule), new VolumesModule(tools)],
+            Modules =
+            [
+                .. SourceModules.BuiltIn.Where(module => module is not VolumesModule),
+                new VolumesModule(tools) { Engines = engines },
+            ],
         };
         Programs.Reconfigure(
             "etcd:\n      endpoints: [http://127.0.0.1:1]",
@@ -94,13 +103,15 @@ internal sealed class VolumeFixture : IDisposable
     public static async Task<VolumeFixture> StartAsync(
         SharedApiServer servers,
         string? resticFolder = null,
-        TimeSpan? stallTimeout = null
+        TimeSpan? stallTimeout = null,
+        EngineCatalog? engines = null
     )
     {
         var fixture = new VolumeFixture(
             await servers.GetAsync(),
             resticFolder ?? Path.GetDirectoryName(StockTools.Restic)!,
-            stallTimeout ?? TimeSpan.FromHours(1)
+            stallTimeout ?? TimeSpan.FromHours(1),
+            engines ?? BuiltInEngines.Catalog
         );
         await fixture.ApplyAsync([
             $"kind: Namespace, metadata: {{name: {fixture.Space}}}",

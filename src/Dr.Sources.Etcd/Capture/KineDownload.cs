@@ -1,8 +1,7 @@
-using System.Formats.Tar;
-using System.Text;
 using Dr.Errors;
-using Dr.Infrastructure.FileSystem;
 using Dr.Infrastructure.Hosts;
+using Dr.Modules.Nodes;
+using Dr.Node.Protocol;
 
 namespace Dr.Sources.Etcd.Capture;
 
@@ -11,71 +10,62 @@ internal static class KineDownload
 {
     public const string FileName = "state.db";
 
-    private const int NoRoom = 6;
-    private const string Start = "@archive";
-
-    // The copy is made on the server first, because no checkpoint can run while it is read. Twice the size leaves room for the server.
-    private const string Script = $$"""
-        {{SqliteScript.Functions}}
-        file=$(readlink -e -- "$1") || exit 2
-        find "${file%/*}" -maxdepth 1 -name '.dr-copy-*' -mmin +180 -exec rm -rf {} +
-        size=$(stat -c %s "$file"); [ ! -f "$file-wal" ] || size=$(($(stat -c %s "$file-wal") + $size))
-        [ "$(stat -f -c %a "$file")" -gt $((2 * $size / $(stat -f -c %S "$file"))) ] || exit 6
-        scratch=${file%/*}/.dr-copy-$$; target=$scratch/{{FileName}}
-        trap 'rm -rf "$scratch"' EXIT; trap 'exit 1' HUP PIPE TERM
-        mkdir -m 700 "$scratch" && copy || exit
-        echo {{Start}}; tar -C "$scratch" -cf - .
-        """;
-
+    private static readonly TimeSpan s_timeout = TimeSpan.FromHours(2);
+    private static readonly TimeSpan s_resolving = TimeSpan.FromMinutes(1);
     private static readonly string[] s_files = [FileName, $"{FileName}-wal", $"{FileName}-journal"];
 
     /// <exception cref="DrException">The server does not answer, or no consistent copy could be made.</exception>
-    public static async Task RunAsync(IHost host, string path, string folder, CancellationToken cancellationToken)
+    public static async Task RunAsync(NodeProgram node, string path, string folder, CancellationToken cancellationToken)
     {
-        using var output = AnonymousFile.Create(folder, "archive");
-        var command = HostCommand.Shell(Script, path) with
+        try
         {
-            Pipes = (Stream.Null, output.Content),
-            Timeout = TimeSpan.FromHours(2),
-        };
-        if (await host.RunAsync(command, cancellationToken) is { Succeeded: false } result)
-        {
-            throw Problem(result, $"{path} on {host.Name}");
-        }
+            await using var session = node.Start(new SessionOptions { ReplyTimeout = s_timeout });
 
-        // A login may print lines of its own.
-        var (start, head) = (Encoding.ASCII.GetBytes($"{Start}\n"), new byte[64 << 10]);
-        output.Content.Position = 0;
-        var length = await output.Content.ReadAtLeastAsync(
-            head,
-            head.Length,
-            throwOnEndOfStream: false,
-            cancellationToken
-        );
-        output.Content.Position = head.AsSpan(0, length).IndexOf(start) + start.Length;
-        await using var tar = new TarReader(output.Content, leaveOpen: true);
-        while (await tar.GetNextEntryAsync(copyData: false, cancellationToken) is { } entry)
-        {
-            if (Path.GetFileName(entry.Name) is var name && s_files.Contains(name))
+            // The copy is made on the server first, because no checkpoint can run while it is read.
+            var copy = await CopyOnServerAsync(session, node.Host, path, cancellationToken);
+            foreach (var name in s_files.Intersect(copy.Names))
             {
                 await using var file = LocalFiles.Create(Path.Combine(folder, name));
-                await (entry.DataStream ?? Stream.Null).CopyToAsync(file, cancellationToken);
+                await session.RequestAsync(new SendScratchFile(name), file, cancellationToken);
             }
+        }
+        catch (NodeException exception)
+        {
+            throw Problem(exception, $"{path} on {node.Host.Name}");
         }
     }
 
-    private static SourceUnavailableException Problem(HostResult result, string place)
+    private static async Task<SqliteCopied> CopyOnServerAsync(
+        NodeSession session,
+        IHost host,
+        string path,
+        CancellationToken cancellationToken
+    )
     {
-        var (why, hint) = result.ExitCode switch
+        var resolved = await session.RequestAsync(new ResolvePaths([path], s_resolving), cancellationToken);
+        var file =
+            resolved.Paths.GetValueOrDefault(path)?.Path
+            ?? throw new NodeException(host.Name, new Failure(FailureKind.NotFound, $"{path} does not exist"));
+        var directory = Path.GetDirectoryName(file)!;
+        var name = Path.GetFileName(file);
+        await session.RequestAsync(new OpenVolume(directory, IsMount: false), cancellationToken);
+        var files = await session.RequestAsync(new FindFiles([name, $"{name}-wal"]), cancellationToken);
+        var space = new ReserveSpace(null, directory, files.Sizes.Values.Sum()) { IsNodeDisk = false };
+        await session.RequestAsync(space, cancellationToken);
+        return await session.RequestAsync(new CopySqlite(name, FileName), cancellationToken);
+    }
+
+    private static SourceUnavailableException Problem(NodeException exception, string place)
+    {
+        var (why, hint) = exception.Kind switch
         {
-            SqliteScript.Absent => (
+            FailureKind.NotFound => (
                 "it does not exist, or the login cannot see it",
                 "log in as root or with sudo; if k3s has moved to etcd, replace etcd.sqlite in dr.yaml with its endpoints"
             ),
-            SqliteScript.Locked => ("it stayed locked for 5 s", "try again; k3s locks it while it starts"),
-            SqliteScript.CannotLock => ("Dr needs perl or python3 there to take SQLite's locks", "install one of them"),
-            NoRoom => ("its disk has less free space than twice the database", "free space there"),
-            _ => (result.LastLine, "check the permissions and the disk there, and try again"),
+            FailureKind.Locked => ("it stayed locked for 5 s", "try again; k3s locks it while it starts"),
+            FailureKind.NoSpace => ("its disk has less free space than twice the database", "free space there"),
+            _ => (exception.Reason, "check the permissions and the disk there, and try again"),
         };
         return new($"cannot copy {place}: {why}", hint);
     }

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Dr.Capture;
 using Dr.Infrastructure.Hosts;
+using Dr.Modules.Nodes;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Pipelines;
@@ -107,7 +108,8 @@ internal sealed class KineSource(KineOptions options, SourceContext context) : I
 
         public async Task<long> TakeAsync(IHost host, string path, CancellationToken cancellationToken)
         {
-            await KineDownload.RunAsync(host, path, folder, cancellationToken);
+            var node = await NodeProgram.InstallAsync(host, NodeProgram.DefaultFolder, cancellationToken);
+            await KineDownload.RunAsync(node, path, folder, cancellationToken);
             await using var snapshot = LocalFiles.CreateReadable(Snapshot);
             return _revision = await Task.Run(
                 () => KineDatabase.Convert(Database, snapshot, cancellationToken),

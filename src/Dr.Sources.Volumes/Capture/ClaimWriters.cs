@@ -37,7 +37,8 @@ internal static class ClaimWriters
             return null;
         }
 
-        var (name, isNamed) = (ObjectName.Of(ApiTypes.Claims, claim), false);
+        var name = ObjectName.Of(ApiTypes.Claims, claim);
+        var isNamed = false;
         // A restore into the claim changes its annotations.
         List<string> marks = [$"{volume.Uid} {claim.At("metadata", "annotations")?.ToJsonString()}"];
         try

@@ -26,11 +26,8 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
 
     public DrException? PauseFailure { get; init; }
 
-    /// <summary>The SQLite databases that must be copied again, under their locks.</summary>
-    public IReadOnlyList<FoundDatabase> BusySqlite => [.. Scan.Databases.Where(IsBusySqlite)];
-
-    /// <summary>By path: why one of those was not.</summary>
-    public IReadOnlyDictionary<string, DrException> SqliteFailures { get; init; } =
+    /// <summary>By path: why a database that <see cref="NeedsFileCopy"/> did not get one.</summary>
+    public IReadOnlyDictionary<string, DrException> FileCopyFailures { get; init; } =
         new Dictionary<string, DrException>();
 
     /// <summary>The <see cref="VolumeSnapshot.Inconsistency"/> of the new snapshot, with its details and its remedy.</summary>
@@ -76,8 +73,9 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
 
     private string? Anomaly => Fresh is null ? null : Wanted.AnomalyOf(Fresh, IsHalfRestored);
 
-    public bool IsBusySqlite(FoundDatabase found) =>
-        found.Engine == SnapshotDatabase.Sqlite
+    /// <summary>Whether a database must be copied again, by the <see cref="IFileCopy"/> of its engine.</summary>
+    public bool NeedsFileCopy(FoundDatabase found) =>
+        found.Engine.FileCopy is not null
         && Fresh is not null
         && Wanted.CopiesDatabases
         && Scan.HasChanged(found.Engine, found.Path);

@@ -1,15 +1,16 @@
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Modules.Checks;
+using Dr.Modules.Nodes;
 using Dr.Modules.Sources;
+using Dr.Node.Protocol;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Databases;
-using Dr.Sources.Volumes.Engines;
 using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Capture;
 
-/// <summary>Lists the databases on the volumes, how a backup will copy each, and which server its proof needs. It logs in to the servers, and changes nothing.</summary>
+/// <summary>Lists the databases on the volumes, how a backup will copy each, and which server its proof needs. It sends dr-node to the nodes, logs in to the servers, and changes no data.</summary>
 internal sealed class DatabaseCheck(VolumeOptions options, VolumeSurvey survey, SourceContext context, CheckList list)
 {
     // For one engine on one volume.
@@ -26,7 +27,8 @@ internal sealed class DatabaseCheck(VolumeOptions options, VolumeSurvey survey, 
             await CheckAsync(server, cancellationToken);
         }
 
-        foreach (var volumes in survey.Wanted.Where(wanted => wanted.Node is not null).GroupBy(wanted => wanted.Node))
+        var byNode = survey.Wanted.Where(wanted => wanted.Node is not null).GroupBy(wanted => wanted.Node);
+        foreach (var volumes in byNode)
         {
             try
             {
@@ -34,7 +36,7 @@ internal sealed class DatabaseCheck(VolumeOptions options, VolumeSurvey survey, 
             }
             catch (DrException exception) when (GroupCopy.IsExpected(exception))
             {
-                Add($"{volumes.Key}", $"not all of its volumes were searched: {exception.Message}");
+                Add($"{volumes.Key}", $"not all of its volumes were searched: {OneLine(exception)}");
             }
         }
 
@@ -72,7 +74,7 @@ internal sealed class DatabaseCheck(VolumeOptions options, VolumeSurvey survey, 
         {
             var others = server.Volumes.Except([wanted.Volume.Name]).ToList();
             var login = await server.LogInAsync(cancellationToken);
-            _found.Add((wanted, new(login.Engine, server.Data.Path, 0) { Version = login.Version }));
+            _found.Add((wanted, new(login.Engine, server.Data.Path) { Version = login.Version }));
             Add(
                 $"{wanted.Volume.Name}:/{server.Data.Path}",
                 login.Method + (others.Count == 0 ? "" : $"; it also uses {string.Join(", ", others)}")
@@ -80,7 +82,7 @@ internal sealed class DatabaseCheck(VolumeOptions options, VolumeSurvey survey, 
         }
         catch (DrException exception) when (GroupCopy.IsExpected(exception))
         {
-            AddPlain(wanted, server.Process.Engine, server.Data.Path, exception, isRunning: true);
+            AddPlain(wanted, server.Engine, server.Data.Path, exception, isRunning: true);
         }
     }
 
@@ -90,37 +92,75 @@ internal sealed class DatabaseCheck(VolumeOptions options, VolumeSurvey survey, 
         CancellationToken cancellationToken
     )
     {
-        var host = await survey.ConnectAsync(volumes.Key, cancellationToken);
-        var mounts = await KubeletMounts.ReadAsync(host, options.KubeletDirectory, cancellationToken);
+        var node = await survey.Site.InstallNodeProgramAsync(volumes.Key, cancellationToken);
+        var mounts = await KubeletMounts.ReadAsync(node.Host, options.KubeletDirectory, cancellationToken);
         foreach (var (volume, directory) in mounts.Locate(volumes.Select(wanted => wanted.Volume)))
         {
             var wanted = volumes.First(wanted => wanted.Volume == volume);
             var running = servers.SelectMany(server => server.On(volume.Name, Consistency.Unknown)).ToList();
-            var scan = await FileScan.RunAsync(host, directory, cancellationToken);
-            _found.AddRange(scan.Databases.Select(found => (wanted, found)));
-            foreach (
-                var same in scan
-                    .Databases.Where(found => !running.Exists(found.BelongsTo))
-                    .GroupBy(found => found.Engine)
-            )
+            var databases = await SearchAsync(node, volume, directory, cancellationToken);
+            _found.AddRange(databases.Select(found => (wanted, found)));
+            var byEngine = databases.Where(found => !running.Exists(found.BelongsTo)).GroupBy(found => found.Engine);
+            foreach (var same in byEngine)
             {
-                same.Take(MaxListed).ToList().ForEach(found => AddFound(wanted, found));
-                if (same.Count() > MaxListed)
-                {
-                    Add(
-                        volume.Name,
-                        $"{same.Count() - MaxListed} more of {same.Key}, which are copied in the same way"
-                    );
-                }
+                AddAll(wanted, [.. same]);
             }
+        }
+    }
+
+    /// <summary>A volume that cannot be searched does not keep the others from it.</summary>
+    private async Task<IReadOnlyList<FoundDatabase>> SearchAsync(
+        NodeProgram node,
+        ClusterVolume volume,
+        string directory,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            await using var session = node.Start(new SessionOptions());
+            await session.RequestAsync(new OpenVolume(directory, IsMount: volume.Path is null), cancellationToken);
+            var (scan, _) = await FileScan.RunAsync(
+                session,
+                options.Engines,
+                isBaseline: false,
+                _ => { },
+                cancellationToken
+            );
+            return scan.Databases;
+        }
+        catch (NodeException exception)
+        {
+            // The check of its node reports a missing directory.
+            if (exception.Kind != FailureKind.NotFound)
+            {
+                Add(volume.Name, $"it was not searched: {OneLine(exception)}");
+            }
+
+            return [];
+        }
+    }
+
+    /// <param name="databases">Of one engine.</param>
+    private void AddAll(WantedVolume wanted, List<FoundDatabase> databases)
+    {
+        foreach (var found in databases.Take(MaxListed))
+        {
+            AddFound(wanted, found);
+        }
+
+        if (databases.Count > MaxListed)
+        {
+            var more = $"{databases.Count - MaxListed} more of {databases[0].Engine.Name}";
+            Add(wanted.Volume.Name, $"{more}, which are copied in the same way");
         }
     }
 
     private void AddFound(WantedVolume wanted, FoundDatabase found)
     {
-        if (found.Engine == SnapshotDatabase.Sqlite && wanted is { CopiesDatabases: true, Pause: null })
+        if (found.Engine.FileCopy is { } copy && wanted is { CopiesDatabases: true, Pause: null })
         {
-            Add($"{wanted.Volume.Name}:/{found.Path}", "SQLite is copied under its own locks");
+            Add($"{wanted.Volume.Name}:/{found.Path}", copy.Method);
             return;
         }
 
@@ -128,24 +168,30 @@ internal sealed class DatabaseCheck(VolumeOptions options, VolumeSurvey survey, 
         AddPlain(wanted, found.Engine, found.Path, VolumeConsistency.NoMechanism(found.Engine), isRunning: false);
     }
 
-    private void AddPlain(WantedVolume wanted, string engine, string path, DrException why, bool isRunning)
+    private void AddPlain(WantedVolume wanted, DatabaseEngine engine, string path, DrException why, bool isRunning)
     {
-        var (name, reason) = (wanted.Volume.Name, why.Message.Replace("\n", ": ", StringComparison.Ordinal));
-        var chosen =
-            wanted.Hook is { } hook ? $"between the commands of {hook.Key}"
-            : wanted.Pause is not null ? "while its pods are paused"
-            : wanted.IgnoresDatabases ? "file by file, as volumes.ignoreDatabases says"
-            : null;
+        var name = wanted.Volume.Name;
+        var reason = OneLine(why);
+        var chosen = wanted switch
+        {
+            { Hook: { } hook } => $"between the commands of {hook.Key}",
+            { Pause: not null } => "while its pods are paused",
+            { IgnoresDatabases: true } => "file by file, as volumes.ignoreDatabases says",
+            _ => null,
+        };
         Add(
             $"{name}:/{path}",
-            $"{engine} is copied {chosen ?? $"file by file, which is safe only while it is idle: {reason}"}"
+            $"{engine.Name} is copied {chosen ?? $"file by file, which is safe only while it is idle: {reason}"}"
         );
         if (chosen is null && isRunning)
         {
-            var message = $"{engine} at /{path} will be copied file by file, and may then be unusable: {reason}";
+            var message = $"{engine.Name} at /{path} will be copied file by file, and may then be unusable: {reason}";
             list.Find([new Finding(Severity.Warning, Codes.Volumes.Inconsistent, name, message, why.Hint)]);
         }
     }
+
+    private static string OneLine(DrException exception) =>
+        exception.Message.Replace("\n", ": ", StringComparison.Ordinal);
 
     private void Add(string subject, string text) => list.Add(new CheckItem("database", subject, true, text, "", null));
 }

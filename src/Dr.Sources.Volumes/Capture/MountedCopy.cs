@@ -121,8 +121,10 @@ internal sealed class MountedCopy(
         CancellationToken cancellationToken
     )
     {
-        var (result, claim) = (new CopyResult(wanted, null, NoPod()) { IsAbsent = true }, wanted.Volume.Name);
-        var (tried, poll) = (new List<ClusterPod>(), ForReplacement(isExpected));
+        var result = new CopyResult(wanted, null, NoPod()) { IsAbsent = true };
+        var claim = wanted.Volume.Name;
+        var tried = new List<ClusterPod>();
+        var poll = ForReplacement(isExpected);
         while (tried.Count < MaxPods)
         {
             var isWaiting = !poll.IsOver;

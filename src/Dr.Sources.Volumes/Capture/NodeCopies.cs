@@ -27,7 +27,7 @@ internal sealed class NodeCopies(
 
     private readonly ConcurrentDictionary<string, Lazy<Task<VolumeCopy>>> _nodes = new();
 
-    /// <exception cref="DrException">The node is unknown, cannot be reached, or cannot run restic.</exception>
+    /// <exception cref="DrException">The node is unknown, cannot be reached, or cannot run restic and dr-node.</exception>
     public Task<VolumeCopy> OnAsync(string? node) =>
         _nodes.GetOrAdd(node ?? "", _ => new(() => PrepareAsync(node))).Value;
 
@@ -67,15 +67,11 @@ internal sealed class NodeCopies(
 
     private async Task<VolumeCopy> PrepareAsync(string? name)
     {
-        var node = new NodeRestic(
-            await survey.ConnectAsync(name, cancellationToken),
-            options.Directory,
-            restic,
-            context.Random
-        );
-        await survey.Site.InstallAsync(node.Host, cancellationToken);
-        var backup = new NodeBackup(node, writer, options.Tools, options.CopyTimeout, context.Progress);
-        return new VolumeCopy(new SessionHost(backup, step, context.Clock), survey.Cluster);
+        var program = await survey.Site.InstallNodeProgramAsync(name, cancellationToken);
+        await survey.Site.InstallResticAsync(program.Host, cancellationToken);
+        var node = new NodeRestic(program.Host, options.Directory, restic, context.Random);
+        var backup = new NodeBackup(node, program, writer, options.Tools, options.CopyTimeout, context.Progress);
+        return new VolumeCopy(new SessionHost(backup, step, context.Clock), options.Engines, survey.Cluster);
     }
 
     /// <summary>Copies the volumes of several nodes side by side. A volume that fails never costs another.</summary>

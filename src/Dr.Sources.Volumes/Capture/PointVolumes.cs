@@ -75,7 +75,8 @@ internal sealed class PointVolumes
 
     private CapturedVolume VolumeOf(WantedVolume wanted)
     {
-        var (name, space) = (wanted.Volume.Name, wanted.Volume.Namespace);
+        var name = wanted.Volume.Name;
+        var space = wanted.Volume.Namespace;
         var capture = _captures.GetValueOrDefault(space);
         if (capture is null && _current.Contains(space))
         {

@@ -35,7 +35,8 @@ internal sealed class ReaderPod : IAsyncDisposable
             return null;
         }
 
-        var (volume, cluster) = (wanted.Volume, survey.Cluster);
+        var volume = wanted.Volume;
+        var cluster = survey.Cluster;
         var claim = cluster.Claims[volume.Name];
         var name = ObjectName.Of(ApiTypes.Claims, claim);
         var image =

@@ -61,29 +61,34 @@ internal sealed class ServerFinder(VolumeOptions options, VolumeSurvey survey)
     {
         try
         {
-            var servers = await ServerSurvey.RunAsync(
-                await survey.ConnectAsync(node, cancellationToken),
-                survey.Cluster,
-                volumes.Select(wanted => wanted.Volume),
-                options.KubeletDirectory,
-                cancellationToken
-            );
-            return servers.Select(server =>
-                volumes.Find(wanted => server.Volumes.Contains(wanted.Volume.Name) && !wanted.CopiesDatabases)
-                    is { } other
-                    ? server with
-                    {
-                        Problem = new SourceUnavailableException(
-                            $"its volume {other.Volume.Name} is listed under {other.Hook?.Key ?? "volumes.ignoreDatabases"}",
-                            "list all volumes of the database there in dr.yaml, or none"
-                        ),
-                    }
-                    : server
-            );
+            var program = await survey.Site.InstallNodeProgramAsync(node, cancellationToken);
+            var search = new ServerSurvey(program, options.Engines, survey.Cluster, options.KubeletDirectory);
+            var servers = await search.RunAsync(volumes.Select(wanted => wanted.Volume), cancellationToken);
+            return servers.Select(server => RefuseIfOptedOut(server, volumes));
         }
         catch (DrException exception) when (exception is HostException or SourceUnavailableException)
         {
             return [];
         }
+    }
+
+    // A server is copied by its own mechanism with all its volumes, or not at all.
+    private static DatabaseServer RefuseIfOptedOut(DatabaseServer server, List<WantedVolume> volumes)
+    {
+        if (
+            volumes.Find(wanted => server.Volumes.Contains(wanted.Volume.Name) && !wanted.CopiesDatabases)
+            is not { } other
+        )
+        {
+            return server;
+        }
+
+        return server with
+        {
+            Problem = new SourceUnavailableException(
+                $"its volume {other.Volume.Name} is listed under {other.Hook?.Key ?? "volumes.ignoreDatabases"}",
+                "list all volumes of the database there in dr.yaml, or none"
+            ),
+        };
     }
 }

@@ -3,7 +3,9 @@ using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Checks;
+using Dr.Modules.Nodes;
 using Dr.Modules.Sources;
+using Dr.Node.Protocol;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;
@@ -11,16 +13,16 @@ using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Capture;
 
-/// <summary>Checks what a backup of the volumes needs. It sends restic to the nodes, and neither copies a volume nor runs a hook.</summary>
+/// <summary>Checks what a backup of the volumes needs. It sends restic and dr-node to the nodes, and neither copies a volume nor runs a hook.</summary>
 internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, CheckList list)
 {
     // An empty repository answers 10, and a wrong password 12. Both show that the node reaches the gateway.
     private const string Script = """
-        for path in "$@"; do [ -d "$path" ] && [ -r "$path" ] || { printf '%s is not a readable directory\n' "$path" >&2; exit 1; }; done
         stock --no-lock cat config >/dev/null || [ $code = 10 ] || [ $code = 12 ]
         """;
 
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan s_resolving = TimeSpan.FromSeconds(30);
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -168,19 +170,14 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
         CancellationToken cancellationToken
     )
     {
-        var node = new NodeRestic(
-            await survey.ConnectAsync(volumes.Key, cancellationToken),
-            options.Directory,
-            restic,
-            context.Random
-        );
-        await survey.Site.InstallAsync(node.Host, cancellationToken);
+        var program = await survey.Site.InstallNodeProgramAsync(volumes.Key, cancellationToken);
+        await survey.Site.InstallResticAsync(program.Host, cancellationToken);
         foreach (var wanted in volumes)
         {
             wanted.Hook?.ContainerIn([.. survey.Cluster.PodsOf(wanted.Volume).Where(pod => pod.Node == wanted.Node)]);
         }
 
-        var mounts = await KubeletMounts.ReadAsync(node.Host, options.KubeletDirectory, cancellationToken);
+        var mounts = await KubeletMounts.ReadAsync(program.Host, options.KubeletDirectory, cancellationToken);
         list.Find([
             .. from item in volumes
             where item.Volume.Path is null && mounts.Find(item.Volume.Volume, null) is null
@@ -189,23 +186,40 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
                 MountedCopy.NoMount(survey.Cluster.PodsOf(item.Volume).First(pod => pod.Node == item.Node))
             ),
         ]);
-        var paths = volumes
-            .Where(item => item.Volume.Claim is not null)
-            .Select(item => item.Volume.Path)
-            .OfType<string>();
-        var result = await node.RunAsync(
-            GatewayRights.Read,
-            Script,
-            [.. paths],
-            s_timeout,
-            s_timeout,
-            cancellationToken
-        );
+        await RequireDirectoriesAsync(program, volumes, cancellationToken);
+        var node = new NodeRestic(program.Host, options.Directory, restic, context.Random);
+        var result = await node.RunAsync(GatewayRights.Read, Script, [], s_timeout, s_timeout, cancellationToken);
         return result.Succeeded
             ? $"restic reaches the store; {HumanText.Count(volumes.Count(), "volume")}"
-            : throw new HostException(
-                $"cannot copy the volumes of {volumes.Key}: {result.LastLine}",
-                "check the node's disk and that Dr logs in as root or with sudo, or list the volume under volumes.exclude in dr.yaml"
-            );
+            : throw CannotCopy(program.Host, result.LastLine);
     }
+
+    private static async Task RequireDirectoriesAsync(
+        NodeProgram node,
+        IEnumerable<WantedVolume> volumes,
+        CancellationToken cancellationToken
+    )
+    {
+        var bound = volumes.Select(wanted => wanted.Volume).Where(volume => volume.Claim is not null);
+        var paths = bound.Select(volume => volume.Path).OfType<string>().ToList();
+        var resolved = await node.RequestAsync(new ResolvePaths(paths, s_resolving), cancellationToken);
+        foreach (var path in paths)
+        {
+            if (!resolved.Paths.TryGetValue(path, out var directory))
+            {
+                throw CannotCopy(node.Host, $"{path} did not respond within {HumanText.Duration(s_resolving)}");
+            }
+
+            if (!directory.IsReadableDirectory)
+            {
+                throw CannotCopy(node.Host, $"{path} is not a readable directory");
+            }
+        }
+    }
+
+    private static HostException CannotCopy(IHost node, string why) =>
+        new(
+            $"cannot copy the volumes of {node.Name}: {why}",
+            "check the node's disk and that Dr logs in as root or with sudo, or list the volume under volumes.exclude in dr.yaml"
+        );
 }

@@ -31,10 +31,9 @@ internal static class VolumeConsistency
             Inconsistency = problem,
             Fresh = fresh with
             {
-                Consistency =
-                    problem is not null ? Consistency.Changed
-                    : all.Exists(pair => pair.Database.Consistency == Consistency.Database) ? Consistency.Database
-                    : Plain(result, hasChanged: !result.Scan.IsUnchanged),
+                Consistency = problem is null
+                    ? OfVolume(result, all.Select(pair => pair.Database))
+                    : Consistency.Changed,
                 Databases = all.Count == 0 ? null : [.. all.Select(pair => pair.Database)],
                 IgnoresDatabases = result.Wanted.IgnoresDatabases,
                 Inconsistency = problem?.Message.Split('\n')[0],
@@ -44,11 +43,9 @@ internal static class VolumeConsistency
     }
 
     /// <summary>Why a database that is known only by its files is copied file by file.</summary>
-    public static DrException NoMechanism(string engine) =>
+    public static DrException NoMechanism(DatabaseEngine engine) =>
         new SourceUnavailableException(
-            engine is SnapshotDatabase.PostgreSql or SnapshotDatabase.MySql or SnapshotDatabase.MariaDb
-                ? "its server was not found on the node"
-                : "Dr has no online backup for it",
+            engine.Server is not null ? "its server was not found on the node" : "Dr has no online backup for it",
             "list the volume under volumes.pause or volumes.hooks in dr.yaml; if its data is disposable, under volumes.ignoreDatabases"
         );
 
@@ -65,7 +62,7 @@ internal static class VolumeConsistency
         return from database in server.On(result.Name, Consistency.Database)
             let plain = isSpread && !result.HasHook && server.Volumes.Except(paused).Any()
                 ? Consistency.Changed
-                : Plain(result, result.Scan.HasChanged(database.Engine, database.Path))
+                : Plain(result, result.Scan.HasChanged(server.Engine, database.Path))
             let known = result.Scan.Complete(database)
             select (failure is null ? known : known with { Consistency = plain }, failure);
     }
@@ -76,20 +73,27 @@ internal static class VolumeConsistency
     ) =>
         from found in result.Scan.Databases
         where !running.Any(found.BelongsTo)
-        let failure = result.SqliteFailures.GetValueOrDefault(found.Path)
-        let consistency = result.IsBusySqlite(found) && failure is null
+        let failure = result.FileCopyFailures.GetValueOrDefault(found.Path)
+        let consistency = result.NeedsFileCopy(found) && failure is null
             ? Consistency.Database
             : Plain(result, result.Scan.HasChanged(found.Engine, found.Path))
         select (
-            new SnapshotDatabase(found.Engine, found.Path, consistency) { Version = found.Version },
+            new SnapshotDatabase(found.Engine.Name, found.Path, consistency) { Version = found.Version },
             (DrException?)(failure ?? NoMechanism(found.Engine))
         );
 
+    private static Consistency OfVolume(CopyResult result, IEnumerable<SnapshotDatabase> databases) =>
+        databases.Any(database => database.Consistency == Consistency.Database)
+            ? Consistency.Database
+            : Plain(result, hasChanged: !result.Scan.IsUnchanged);
+
     private static Consistency Plain(CopyResult result, bool hasChanged) =>
-        result.HasHook ? Consistency.Hook
-        : result.IsPaused ? Consistency.Paused
-        : hasChanged ? Consistency.Changed
-        : Consistency.Unchanged;
+        result switch
+        {
+            { HasHook: true } => Consistency.Hook,
+            { IsPaused: true } => Consistency.Paused,
+            _ => hasChanged ? Consistency.Changed : Consistency.Unchanged,
+        };
 
     private static SourceUnavailableException? Describe(
         List<(SnapshotDatabase Database, DrException? Why)> torn,

@@ -1,6 +1,7 @@
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Node.Protocol;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Format;
@@ -9,10 +10,8 @@ using Dr.Sources.Volumes.Restic;
 namespace Dr.Sources.Volumes.Capture;
 
 /// <summary>Copies the volumes of one node, one at a time.</summary>
-internal sealed class VolumeCopy(SessionHost node, ClusterStorage cluster)
+internal sealed class VolumeCopy(SessionHost node, EngineCatalog engines, ClusterStorage cluster)
 {
-    private static readonly TimeSpan s_cleanup = TimeSpan.FromSeconds(10);
-
     public IHost Host => node.Host;
 
     public SessionHost Node => node;
@@ -41,18 +40,12 @@ internal sealed class VolumeCopy(SessionHost node, ClusterStorage cluster)
         WantedVolume wanted,
         (ClusterPod Pod, string Point)? mount,
         CancellationToken cancellationToken
-    ) =>
-        RunAsync(
-            wanted,
-            mount,
-            wanted.Earlier is { } earlier
-            && earlier.Repository == Repository
-            && (mount is not null || earlier.Node == wanted.Node)
-                ? earlier.Snapshot
-                : null,
-            isFrozen: false,
-            cancellationToken
-        );
+    )
+    {
+        var earlier = wanted.Earlier;
+        var isParent = earlier?.Repository == Repository && (mount is not null || earlier.Node == wanted.Node);
+        return RunAsync(wanted, mount, isParent ? earlier!.Snapshot : null, isFrozen: false, cancellationToken);
+    }
 
     private async Task<CopyResult> RunAsync(
         WantedVolume wanted,
@@ -62,116 +55,111 @@ internal sealed class VolumeCopy(SessionHost node, ClusterStorage cluster)
         CancellationToken cancellationToken
     )
     {
-        var (volume, startedAt) = (wanted.Volume, node.Clock.GetUtcNow());
-        var container = wanted.Hook?.ContainerIn(
-            mount is { Pod: var user } ? [user] : [.. cluster.PodsOf(volume).Where(pod => pod.Node == wanted.Node)]
-        );
-        var hook = container is null ? null : wanted.Hook;
+        var startedAt = node.Clock.GetUtcNow();
+        var request = RequestFor(wanted, mount, parent, isFrozen);
         var directories = mount is null
-            ? await NodeDirectories.ReadAsync(Host, [volume.Path!], cancellationToken)
+            ? await NodeDirectories.ReadAsync(Host, [wanted.Volume.Path!], cancellationToken)
             : null;
-        var timeLimit = hook?.Timeout ?? TimeSpan.Zero;
-        // An application that waits for the copy must not wait for other processes too.
-        var isBackground = hook is null && !isFrozen;
-        var maySkip = isBackground && parent is not null && wanted is { TrustsEarlier: true, Excluded: [] };
-        var result = await node.Backup.RunAsync(
-            $"volumes/{volume.Name}",
-            CopyScript.For(isMounted: mount is not null),
-            [
-                mount?.Point ?? volume.Path!,
-                container ?? "",
-                $"{(long)timeLimit.TotalSeconds}",
-                Words(hook?.Before),
-                Words(hook?.After),
-                isBackground ? "yes" : "",
-                maySkip ? wanted.Earlier!.ListingDigest ?? "" : "",
-                .. ResticOptions(wanted, parent, isBackground),
-            ],
-            (2 * timeLimit) + s_cleanup,
+        var pass = await node.Backup.RunAsync(
+            $"volumes/{wanted.Volume.Name}",
+            request.HasHook ? 2 * wanted.Hook!.Timeout : TimeSpan.Zero,
+            (session, stop) => new VolumePass(session, engines, request).RunAsync(stop),
             cancellationToken
         );
-        return Evaluate(wanted, result, parent, startedAt, directories) with
+        var snapshot = SnapshotOf(wanted, pass, parent, startedAt, directories);
+        return new CopyResult(wanted, snapshot, snapshot is { IsIncomplete: false } ? null : pass.ProblemOf(wanted))
         {
             Mount = mount,
-            HasHook = hook is not null,
+            HasHook = request.HasHook,
+            AfterFailure = pass.AfterFailure,
+            Scan = pass.Scan,
+            IsHalfRestored = pass.IsHalfRestored,
+            IsAbsent = pass.IsAbsent(isMount: mount is not null),
         };
     }
 
-    /// <param name="directories">Null for a mounted volume.</param>
-    private CopyResult Evaluate(
+    private PassRequest RequestFor(
         WantedVolume wanted,
-        HostResult result,
+        (ClusterPod Pod, string Point)? mount,
+        string? parent,
+        bool isFrozen
+    )
+    {
+        var container = wanted.Hook?.ContainerIn(
+            mount is { Pod: var user }
+                ? [user]
+                : [.. cluster.PodsOf(wanted.Volume).Where(pod => pod.Node == wanted.Node)]
+        );
+
+        // An application that waits for the copy must not wait for other processes too.
+        var isBackground = container is null && !isFrozen;
+        var maySkip = isBackground && parent is not null && wanted is { TrustsEarlier: true, Excluded: [] };
+        var volume = new OpenVolume(mount?.Point ?? wanted.Volume.Path!, IsMount: mount is not null);
+        return new PassRequest(volume, ResticOptions(wanted, parent, isBackground), wanted.Excluded)
+        {
+            Before = HookOf(wanted.Hook?.Before),
+            After = HookOf(wanted.Hook?.After),
+            IsBackground = isBackground,
+            KnownDigest = maySkip ? wanted.Earlier!.ListingDigest : null,
+        };
+
+        Hook? HookOf(IReadOnlyList<string>? command) =>
+            container is not null && command is [_, ..] ? new Hook(container, command, wanted.Hook!.Timeout) : null;
+    }
+
+    /// <param name="directories">Null for a mounted volume.</param>
+    /// <returns>Null if the pass has made none.</returns>
+    private VolumeSnapshot? SnapshotOf(
+        WantedVolume wanted,
+        PassResult pass,
         string? parent,
         DateTimeOffset startedAt,
         NodeDirectories? directories
     )
     {
-        var (volume, lines) = (wanted.Volume, result.Output.Split('\n'));
-        var summary = CopyScript.SummaryOf(result, lines, wanted.Earlier);
-        var files = (long?)summary?["total_files_processed"] ?? 0;
-
-        // A volume of which no file could be read was not copied. Its snapshot would make it look empty.
-        var snapshot =
-            result.ExitCode is 0 or ResticOutput.SomeFilesUnread
-            && summary is not null
-            && (files > 0 || ResticOutput.IsComplete(result))
-            && (summary.TextAt("snapshot_id") ?? parent) is { } id
-                ? new VolumeSnapshot
-                {
-                    Name = volume.Name,
-                    Volume = volume.Volume,
-                    Uid = volume.Uid,
-                    Node = wanted.Node!,
-                    IsPinned = cluster.IsPinned(volume),
-                    Path = volume.Path ?? "",
-                    MountedType = volume.MountedType,
-                    StorageClass = volume.StorageClass,
-                    Placement =
-                        cluster.PodsOf(volume).FirstOrDefault(pod => !pod.IsHelper)?.Placement
-                        ?? wanted.Earlier?.Placement,
-                    SnapshotPath = CopyScript.PathOf(lines),
-                    Snapshot = id,
-                    Repository = Repository,
-                    ListingDigest =
-                        wanted.Excluded is [] && result.Succeeded ? CopyScript.DigestOf(lines, files) : null,
-                    CapturedAt = startedAt,
-                    Files = files,
-                    Bytes = (long?)summary["total_bytes_processed"] ?? 0,
-                    AddedBytes = (long?)summary["data_added_packed"] ?? 0,
-                    IsIncomplete = !ResticOutput.IsComplete(result) || wanted.UnsharedNodes.Count > 0,
-                    Mounts = directories?.MountsOf(volume.Path!),
-                    DirectoryId = directories?.Directories[volume.Path!].Id,
-                }
-                : null;
-        return new CopyResult(
-            wanted,
-            snapshot,
-            snapshot is { IsIncomplete: false } ? null : CopyScript.Problem(wanted, result)
+        // restic makes no snapshot if it would be the same as its parent.
+        if (
+            pass.SummaryWith(wanted.Earlier) is not { } summary
+            || (summary.TextAt("snapshot_id") ?? parent) is not { } id
         )
         {
-            AfterFailure = CopyScript.AfterFailureOf(lines),
-            Scan = FileScan.Parse(lines),
-            IsHalfRestored = lines.Contains("half restored"),
-            IsAbsent = CopyScript.IsAbsent(result),
+            return null;
+        }
+
+        var volume = wanted.Volume;
+        var files = (long?)summary["total_files_processed"] ?? 0;
+        return new VolumeSnapshot
+        {
+            Name = volume.Name,
+            Volume = volume.Volume,
+            Uid = volume.Uid,
+            Node = wanted.Node!,
+            IsPinned = cluster.IsPinned(volume),
+            Path = volume.Path ?? "",
+            MountedType = volume.MountedType,
+            StorageClass = volume.StorageClass,
+            Placement =
+                cluster.PodsOf(volume).FirstOrDefault(pod => !pod.IsHelper)?.Placement ?? wanted.Earlier?.Placement,
+            SnapshotPath = pass.SnapshotPath,
+            Snapshot = id,
+            Repository = Repository,
+            ListingDigest = wanted.Excluded is [] ? pass.DigestFor(files) : null,
+            CapturedAt = startedAt,
+            Files = files,
+            Bytes = (long?)summary["total_bytes_processed"] ?? 0,
+            AddedBytes = (long?)summary["data_added_packed"] ?? 0,
+            IsIncomplete = !pass.IsComplete || wanted.UnsharedNodes.Count > 0,
+            Mounts = directories?.MountsOf(volume.Path!),
+            DirectoryId = directories?.Directories[volume.Path!].Id,
         };
     }
 
-    private static string Words(IReadOnlyList<string>? command) =>
-        string.Join(' ', (command ?? []).Select(SshCommandLine.Quote));
-
-    private static IEnumerable<string> ResticOptions(WantedVolume wanted, string? parent, bool isBackground) =>
+    private static string[] ResticOptions(WantedVolume wanted, string? parent, bool isBackground) =>
         [
             $"--host={wanted.Node}",
             $"--tag={(wanted.Excluded.Count == 0 ? wanted.Volume.Name : StoredPart.Tag)}",
-            "--no-scan",
-            NodeBackup.Connections,
             // On a slow link, an upload may wait long for its turn. After a network failure, a hook must not wait that long.
             $"--stuck-request-timeout={(isBackground ? "1h" : "5m")}",
-            // A restore onto a mount point keeps the old data inside it.
-            "--exclude=.dr-before-*",
-            "--exclude=.dr-restore-*",
-            $"--exclude={NodeSession.ScratchPrefix}*",
-            .. wanted.Excluded,
             .. parent is null ? (string[])["--force"] : [$"--parent={parent}", "--skip-if-unchanged"],
         ];
 }

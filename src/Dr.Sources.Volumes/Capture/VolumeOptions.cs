@@ -3,16 +3,18 @@ using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Yaml;
 using Dr.Modules.Checks;
+using Dr.Modules.Nodes;
 using Dr.Modules.Sources;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Capture;
 
 /// <summary>The <c>volumes:</c> section of a cluster in dr.yaml.</summary>
-internal sealed record VolumeOptions(VolumeTools Tools) : IConfiguredSource
+internal sealed record VolumeOptions(VolumeTools Tools, EngineCatalog Engines) : IConfiguredSource
 {
     /// <summary>Null to use the connection of another source.</summary>
     public ClusterConnectionOptions? Connection { get; init; }
@@ -23,8 +25,8 @@ internal sealed record VolumeOptions(VolumeTools Tools) : IConfiguredSource
     /// <summary>By node: the address for SSH, if it is not the node's own.</summary>
     public IReadOnlyDictionary<string, string> Addresses { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Where restic is kept on the nodes.</summary>
-    public string Directory { get; init; } = "/var/lib/dr";
+    /// <summary>Where restic and dr-node are kept on the nodes.</summary>
+    public string Directory { get; init; } = NodeProgram.DefaultFolder;
 
     /// <summary>For the copy of one volume; null to let it run while it makes progress.</summary>
     public TimeSpan? CopyTimeout { get; init; }
@@ -134,9 +136,9 @@ internal sealed record VolumeOptions(VolumeTools Tools) : IConfiguredSource
             ? time
             : throw new FormatException($"'{text}' must be 1s to 7d");
 
-    public static VolumeOptions Bind(YamlSection section, bool hasObjects, VolumeTools tools)
+    public static VolumeOptions Bind(YamlSection section, bool hasObjects, VolumeOptions standard)
     {
-        var (standard, addresses) = (new VolumeOptions(tools), section.SectionOrEmpty("addresses"));
+        var addresses = section.SectionOrEmpty("addresses");
         var kubeconfig = section.OptionalPath("kubeconfig");
         if (kubeconfig is null && !hasObjects)
         {

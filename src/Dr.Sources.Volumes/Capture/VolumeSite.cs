@@ -3,6 +3,7 @@ using Dr.Errors;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Manifests;
+using Dr.Modules.Nodes;
 using Dr.Modules.Sources;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Cluster;
@@ -16,7 +17,8 @@ namespace Dr.Sources.Volumes.Capture;
 internal sealed class VolumeSite(VolumeOptions options, NodeLogin login, ClusterStorage cluster, RecoveryPoint? last)
 {
     private readonly ConcurrentDictionary<string, Lazy<Task<SshAccess>>> _logins = new();
-    private readonly ConcurrentDictionary<string, Lazy<Task>> _installations = new();
+    private readonly ConcurrentDictionary<string, Lazy<Task>> _restics = new();
+    private readonly ConcurrentDictionary<string, Lazy<Task<NodeProgram>>> _nodePrograms = new();
 
     public ClusterStorage Cluster => cluster;
 
@@ -43,13 +45,25 @@ internal sealed class VolumeSite(VolumeOptions options, NodeLogin login, Cluster
     }
 
     /// <inheritdoc cref="ResticInstallation.RunAsync"/>
-    public Task InstallAsync(IHost host, CancellationToken cancellationToken) =>
-        _installations
+    public Task InstallResticAsync(IHost host, CancellationToken cancellationToken) =>
+        _restics
             .GetOrAdd(
                 host.Name,
                 _ => new(() => ResticInstallation.RunAsync(options.Tools, host, options.Directory, cancellationToken))
             )
             .Value;
+
+    /// <summary>Logs in to a node, and sends dr-node unless it is there.</summary>
+    /// <exception cref="DrException">The node is unknown, cannot be reached, or cannot run it.</exception>
+    public async Task<NodeProgram> InstallNodeProgramAsync(string? node, CancellationToken cancellationToken)
+    {
+        var host = await ConnectAsync(node, cancellationToken);
+        var installation = _nodePrograms.GetOrAdd(
+            host.Name,
+            _ => new(() => NodeProgram.InstallAsync(host, options.Directory, cancellationToken))
+        );
+        return await installation.Value;
+    }
 
     /// <summary>Logs in to the node of some volumes.</summary>
     /// <exception cref="DrException">The node is unknown, or cannot be reached.</exception>

@@ -116,18 +116,23 @@ internal sealed class VolumeSurvey
     /// <summary>If pods on several nodes use a volume, takes a node that answers, and checks that the others have the same directory.</summary>
     private async Task<WantedVolume> ChooseNodeAsync(WantedVolume wanted, CancellationToken cancellationToken)
     {
-        var (nodes, path) = (Cluster.NodesUsing(wanted.Volume), wanted.Volume.Path);
+        var nodes = Cluster.NodesUsing(wanted.Volume);
+        if (nodes.Count < 2 || wanted.Volume.Path is not { } path)
+        {
+            return wanted;
+        }
+
         var found = new List<(string Node, string Id)>();
-        foreach (var node in nodes.Where(_ => nodes.Count > 1 && path is not null).OrderBy(node => node != wanted.Node))
+        foreach (var node in nodes.OrderBy(node => node != wanted.Node))
         {
             try
             {
                 var directories = await NodeDirectories.ReadAsync(
                     await ConnectAsync(node, cancellationToken),
-                    [path!],
+                    [path],
                     cancellationToken
                 );
-                found.Add((node, directories.Directories[path!].Id));
+                found.Add((node, directories.Directories[path].Id));
             }
             catch (DrException exception) when (exception is HostException or SourceUnavailableException)
             {

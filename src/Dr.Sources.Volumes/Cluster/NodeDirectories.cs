@@ -1,6 +1,8 @@
 using System.Text;
-using System.Text.RegularExpressions;
 using Dr.Infrastructure.Hosts;
+using Dr.Modules.Nodes;
+using Dr.Node.Linux;
+using Dr.Node.Protocol;
 using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Cluster;
@@ -8,7 +10,7 @@ namespace Dr.Sources.Volumes.Cluster;
 /// <summary>Where some directories really are on one node.</summary>
 /// <param name="Directories">By the path that was asked for.</param>
 /// <param name="Mounts">In the order in which they were mounted.</param>
-internal sealed partial record NodeDirectories(
+internal sealed record NodeDirectories(
     IReadOnlyDictionary<string, NodeDirectory> Directories,
     IReadOnlyList<NodeMount> Mounts
 )
@@ -19,9 +21,13 @@ internal sealed partial record NodeDirectories(
           printf '%s' "$(readlink -m -- "$path")" | base64 -w 0
           printf ' %s\n' "$(TZ=UTC stat -L -c '%i %w' -- "$path" 2>/dev/null)"
         done
-        cut -d ' ' -f 3-5 /proc/self/mountinfo
+        cut -d ' ' -f 1-5 /proc/self/mountinfo
         """;
 
+    // Only a mount that hangs takes this long.
+    private static readonly TimeSpan s_resolving = TimeSpan.FromSeconds(10);
+
+    /// <summary>Needs only a shell. If one path is on a mount that hangs, it fails for all.</summary>
     /// <exception cref="HostException">The node cannot be reached.</exception>
     public static async Task<NodeDirectories> ReadAsync(
         IHost host,
@@ -49,15 +55,27 @@ internal sealed partial record NodeDirectories(
                         pair.Second[1]
                     )
                 ),
-            [.. lines.Skip(wanted.Count).Select(ParseMount)]
+            [.. lines.Skip(wanted.Count).Select(MountTable.Parse).Select(NodeMount.Of)]
         );
     }
 
-    /// <param name="line">Fields 3 to 5 of a line of <c>mountinfo</c>.</param>
-    public static NodeMount ParseMount(string line)
+    /// <summary>As <see cref="ReadAsync"/>, without the ids. A path that is missing, or is on a mount that hangs, is taken as it is.</summary>
+    /// <exception cref="HostException">The node cannot be reached.</exception>
+    public static async Task<NodeDirectories> ResolveAsync(
+        NodeProgram node,
+        IEnumerable<string> paths,
+        CancellationToken cancellationToken
+    )
     {
-        var fields = line.Split(' ');
-        return new NodeMount(Unescape(fields[2]), fields[0] + Unescape(fields[1]).TrimEnd('/'));
+        var wanted = paths.Distinct().ToList();
+        var resolved = await node.RequestAsync(new ResolvePaths(wanted, s_resolving), cancellationToken);
+        return new NodeDirectories(
+            wanted.ToDictionary(
+                path => path,
+                path => new NodeDirectory(resolved.Paths.GetValueOrDefault(path)?.Path ?? path, Id: "")
+            ),
+            [.. resolved.Mounts.Select(NodeMount.Of)]
+        );
     }
 
     /// <summary>Whether a path is that directory or is inside it.</summary>
@@ -99,12 +117,6 @@ internal sealed partial record NodeDirectories(
             .LastOrDefault();
         return mount is null ? resolved : mount.Location + resolved[mount.Point.TrimEnd('/').Length..];
     }
-
-    private static string Unescape(string field) =>
-        OctalEscape().Replace(field, match => $"{(char)Convert.ToInt32(match.Value[1..], 8)}");
-
-    [GeneratedRegex(@"\\[0-7]{3}")]
-    private static partial Regex OctalEscape();
 }
 
 /// <param name="Resolved">Its path without symbolic links.</param>
@@ -112,4 +124,7 @@ internal sealed partial record NodeDirectories(
 internal sealed record NodeDirectory(string Resolved, string Id);
 
 /// <param name="Location">The device, followed by the directory of it that is mounted.</param>
-internal sealed record NodeMount(string Point, string Location);
+internal sealed record NodeMount(string Point, string Location)
+{
+    public static NodeMount Of(MountEntry entry) => new(entry.Point, entry.Device + entry.Root.TrimEnd('/'));
+}

@@ -5,25 +5,6 @@ internal sealed class ServerCredentials(ServerProcess process, IReadOnlyDictiona
 {
     private const string ReadScript = """exec cat -- "$file" """;
 
-    /// <summary>Of Bitnami, Patroni, Spilo, the official image and libpq. CloudNativePG needs no password on its socket.</summary>
-    public static readonly Convention[] PostgreSql =
-    [
-        new([], ["POSTGRESQL_POSTGRES_PASSWORD", "POSTGRES_POSTGRES_PASSWORD"]),
-        new(["PATRONI_SUPERUSER_USERNAME"], ["PATRONI_SUPERUSER_PASSWORD"]),
-        new(["PGUSER_SUPERUSER"], ["PGPASSWORD_SUPERUSER"]),
-        new(["POSTGRES_USER", "POSTGRESQL_USERNAME"], ["POSTGRES_PASSWORD", "POSTGRESQL_PASSWORD"]),
-        new(["PGUSER"], ["PGPASSWORD"]),
-    ];
-
-    /// <summary>Of the official images and Bitnami's. Its replicas have the password of their primary.</summary>
-    public static readonly Convention[] MySql =
-    [
-        new(["MARIADB_ROOT_USER"], ["MARIADB_ROOT_PASSWORD"]),
-        new(["MYSQL_ROOT_USER"], ["MYSQL_ROOT_PASSWORD"]),
-        new(["MARIADB_MASTER_ROOT_USER"], ["MARIADB_MASTER_ROOT_PASSWORD"]),
-        new(["MYSQL_MASTER_ROOT_USER"], ["MYSQL_MASTER_ROOT_PASSWORD"]),
-    ];
-
     /// <param name="users">Tried without a password at the end. The first is also the default of a convention.</param>
     public async Task<List<ServerAccount>> ReadAsync(
         IEnumerable<Convention> conventions,

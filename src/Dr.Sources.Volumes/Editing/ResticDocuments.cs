@@ -44,7 +44,8 @@ internal sealed class ResticDocuments(ResticReader reader, ResticWriter writer)
         CancellationToken cancellationToken
     )
     {
-        var (packs, size) = (new JsonArray(), 0L);
+        var packs = new JsonArray();
+        var size = 0L;
         foreach (var same in blobs.GroupBy(blob => blob.Type, blob => blob.Content))
         {
             var (content, entries) = Pack(same.Key, same.DistinctBy(IdOf));
@@ -60,7 +61,9 @@ internal sealed class ResticDocuments(ResticReader reader, ResticWriter writer)
 
     private (byte[] Content, JsonArray Entries) Pack(string type, IEnumerable<byte[]> blobs)
     {
-        var (content, header, entries) = (new List<byte>(), new List<byte>(), new JsonArray());
+        var content = new List<byte>();
+        var header = new List<byte>();
+        var entries = new JsonArray();
         foreach (var blob in blobs)
         {
             var stored = reader.Cipher.Seal(blob);
@@ -97,8 +100,18 @@ internal sealed class ResticDocuments(ResticReader reader, ResticWriter writer)
         CancellationToken cancellationToken
     )
     {
-        foreach (var index in indexes.TakeWhile(_ => !_trees.ContainsKey(id)).Where(_indexes.Add))
+        foreach (var index in indexes)
         {
+            if (_trees.ContainsKey(id))
+            {
+                break;
+            }
+
+            if (!_indexes.Add(index))
+            {
+                continue;
+            }
+
             foreach (var pack in await reader.ReadIndexAsync(index, cancellationToken))
             {
                 AddTrees(pack);

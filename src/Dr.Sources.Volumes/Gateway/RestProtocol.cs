@@ -24,7 +24,8 @@ internal sealed class RestProtocol(ResticFiles files, GatewayRights rights)
             await writer.RequireSameRepositoryAsync(cancellationToken);
         }
 
-        var (request, path) = (exchange.Request, exchange.Path);
+        var request = exchange.Request;
+        var path = exchange.Path;
         if (request.HttpMethod == "GET" && ResticFile.IsFolder(path))
         {
             await ListAsync(path, exchange, cancellationToken);

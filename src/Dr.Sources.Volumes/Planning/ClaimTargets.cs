@@ -21,7 +21,9 @@ internal static class ClaimTargets
         IReadOnlyCollection<string> withFiles
     )
     {
-        var (targets, fills, skipped) = (new List<VolumeTarget>(), new List<VolumeFill>(), new List<Finding>());
+        var targets = new List<VolumeTarget>();
+        var fills = new List<VolumeFill>();
+        var skipped = new List<Finding>();
         foreach (var (claim, snapshot) in claims)
         {
             try

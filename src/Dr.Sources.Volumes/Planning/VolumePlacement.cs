@@ -61,7 +61,8 @@ internal sealed class VolumePlacement(
     // No rule is absolute, because a volume with its files is worth more than none. The wait for the workloads reports a pod that cannot run.
     private string? Best(VolumeFill fill, PodPlacement pod, string? assigned, List<string> claims)
     {
-        var (space, former) = (fill.Claim.Split('/')[0], FormerNode(fill));
+        var space = fill.Claim.Split('/')[0];
+        var former = FormerNode(fill);
         return (
             from node in cluster.Nodes
             where allowed?.Contains(node.Key) != false
@@ -80,7 +81,8 @@ internal sealed class VolumePlacement(
 
     private bool Suits(string claim, JsonObject node)
     {
-        var (content, name) = (cluster.Claims.GetValueOrDefault(claim), node.TextAt("metadata", "name"));
+        var content = cluster.Claims.GetValueOrDefault(claim);
+        var name = node.TextAt("metadata", "name");
         var retained = plan
             .Fills.FirstOrDefault(fill => fill.Claim == claim && fill.Mode == FillMode.RetainedStorage)
             ?.Volume;

@@ -56,7 +56,8 @@ public sealed record VolumesInventory
 
     internal static VolumesInventory Bind(YamlSection section, IReadOnlyList<HostEntry> hosts)
     {
-        var (nodes, classes) = (section.SectionOrEmpty("nodes"), section.SectionOrEmpty("storageClasses"));
+        var nodes = section.SectionOrEmpty("nodes");
+        var classes = section.SectionOrEmpty("storageClasses");
         var inventory = new VolumesInventory
         {
             Nodes = nodes.Keys.ToDictionary(node => node, nodes.RequiredText),

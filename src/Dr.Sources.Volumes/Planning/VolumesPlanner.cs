@@ -48,7 +48,8 @@ internal static class VolumesPlanner
         ClusterStorage cluster
     )
     {
-        var (targets, failures) = (new List<VolumeTarget>(), new List<(VolumeSnapshot Snapshot, DrException Error)>());
+        var targets = new List<VolumeTarget>();
+        var failures = new List<(VolumeSnapshot Snapshot, DrException Error)>();
         var fills = new List<VolumeFill>();
         foreach (var snapshot in WithoutSuperseded(snapshots))
         {

@@ -7,7 +7,7 @@ namespace Dr.Sources.Volumes.Proving;
 
 /// <summary>Lists the databases of a point with their sizes.</summary>
 /// <param name="scratch">A private folder for temporary files.</param>
-internal sealed class DatabaseListing(PointRepositories repositories, string scratch)
+internal sealed class DatabaseListing(PointRepositories repositories, EngineCatalog engines, string scratch)
 {
     // Beyond this, the whole volume is listed.
     private const int MaxPaths = 300;
@@ -18,59 +18,70 @@ internal sealed class DatabaseListing(PointRepositories repositories, string scr
         CancellationToken cancellationToken
     )
     {
-        var unrecognized = StoredDatabase.Unrecognized(facts, history).ToList();
-        var (databases, sizes) = (
-            StoredDatabase.Of(facts).Concat(unrecognized).ToList(),
-            new Dictionary<(string, string), long>()
-        );
+        var unrecognized = StoredDatabase.Unrecognized(facts, history, engines).ToList();
+        var databases = StoredDatabase.Of(facts, engines).Concat(unrecognized).ToList();
+        var sizes = new Dictionary<(string Claim, string Path), long>();
         foreach (var snapshot in facts.Snapshots.Where(snapshot => snapshot.Files > 0))
         {
-            var isOld = snapshot.Consistency == Consistency.Unknown;
-            if (!isOld && PathsOn(snapshot).Count == 0)
+            var hasNoList = snapshot.Consistency == Consistency.Unknown;
+            HashSet<string> paths = hasNoList ? [""] : PathsOn(snapshot, databases);
+            if (paths.Count == 0)
             {
                 continue;
             }
 
-            var files = await ListAsync(snapshot, isOld ? [""] : [.. PathsOn(snapshot)], cancellationToken);
-            databases =
-            [
-                .. databases.UnionBy(isOld ? StoredDatabase.Guess(snapshot, files) : [], database => database.Name),
-            ];
-            var paths = PathsOn(snapshot).ToHashSet();
-            foreach (
-                var (path, size) in files.SelectMany(file =>
-                    WithParents(file.Path).Where(paths.Contains).Select(path => (path, file.Size))
-                )
-            )
+            var files = await ListAsync(snapshot, paths, cancellationToken);
+            if (hasNoList)
             {
-                sizes[(snapshot.Name, path)] = sizes.GetValueOrDefault((snapshot.Name, path)) + size;
+                databases =
+                [
+                    .. databases.UnionBy(StoredDatabase.Guess(snapshot, files, engines), database => database.Name),
+                ];
             }
 
+            AddSizes(sizes, snapshot.Name, PathsOn(snapshot, databases), files);
+
             // What is left of a removed or upgraded server is not a database.
+            var names = files.ConvertAll(file => file.Path);
             databases.RemoveAll(database =>
-                database.Snapshot == snapshot && unrecognized.Contains(database) && !IsStillThere(database, files)
+                database.Snapshot == snapshot
+                && unrecognized.Contains(database)
+                && !database.Engine.HasRemains(database.Database.Path, names)
             );
         }
 
-        return
+        databases.RemoveAll(database => database.Snapshot.Files == 0);
+        return databases.ConvertAll(database =>
+            database with
+            {
+                Bytes = database.Places.Sum(place => sizes.GetValueOrDefault(place)),
+            }
+        );
+    }
+
+    private static HashSet<string> PathsOn(VolumeSnapshot snapshot, List<StoredDatabase> databases) =>
         [
             .. databases
-                .Where(database => database.Snapshot.Files > 0)
-                .Select(database =>
-                    database with
-                    {
-                        Bytes = database.Places.Sum(place => sizes.GetValueOrDefault(place)),
-                    }
-                ),
+                .SelectMany(database => database.Places)
+                .Where(place => place.Claim == snapshot.Name)
+                .Select(place => place.Path),
         ];
 
-        List<string> PathsOn(VolumeSnapshot snapshot) =>
-            [
-                .. databases
-                    .SelectMany(database => database.Places)
-                    .Where(place => place.Claim == snapshot.Name)
-                    .Select(place => place.Path),
-            ];
+    /// <summary>Adds each file to those of the paths that hold it.</summary>
+    private static void AddSizes(
+        Dictionary<(string Claim, string Path), long> sizes,
+        string claim,
+        HashSet<string> paths,
+        List<SnapshotFile> files
+    )
+    {
+        foreach (var file in files)
+        {
+            foreach (var path in WithParents(file.Path).Where(paths.Contains))
+            {
+                sizes[(claim, path)] = sizes.GetValueOrDefault((claim, path)) + file.Size;
+            }
+        }
     }
 
     private async Task<List<SnapshotFile>> ListAsync(
@@ -88,17 +99,6 @@ internal sealed class DatabaseListing(PointRepositories repositories, string scr
             )
             .Where(file => WithParents(file.Path).Any(paths.Contains))
             .ToListAsync(cancellationToken);
-
-    private static bool IsStillThere(StoredDatabase database, List<SnapshotFile> files)
-    {
-        var path = database.Database.Path;
-        return database.IsFile
-            ? files.Exists(file => file.Path == path)
-            : files.Exists(file =>
-                FileScan.IsWithin(file.Path, Path.Combine(path, "base/1"))
-                || FileScan.IsWithin(file.Path, Path.Combine(path, "mysql"))
-            ) && !files.Exists(file => file.Path == Path.Combine(path, "global/pg_control.old"));
-    }
 
     private static IEnumerable<string> WithParents(string path) =>
         path.Length == 0 ? [path] : WithParents(Path.GetDirectoryName(path) ?? "").Prepend(path);

@@ -5,7 +5,7 @@ using Dr.Modules.Sandboxes;
 using Dr.Modules.Sources;
 using Dr.Proofs;
 using Dr.Runs;
-using Dr.Sources.Volumes.Engines;
+using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Restic;
 
@@ -14,6 +14,7 @@ namespace Dr.Sources.Volumes.Proving;
 /// <summary>Checks the databases of a point one after another, within half of the proof's deadline and half of the free space.</summary>
 internal sealed class DatabaseProof(
     VolumeTools tools,
+    EngineCatalog engines,
     ProofContext context,
     RestoreSource.FromPoint source,
     IProgress<RunEvent> progress
@@ -48,7 +49,7 @@ internal sealed class DatabaseProof(
             ? (await catalog.ListAsync(cancellationToken)).DatabaseHistory()
             : new([]);
         var repositories = new PointRepositories(tools, source, CacheIn(context.Sandbox), cancellationToken);
-        var databases = await new DatabaseListing(repositories, context.Sandbox.Folder).ReadAsync(
+        var databases = await new DatabaseListing(repositories, engines, context.Sandbox.Folder).ReadAsync(
             _facts,
             history,
             cancellationToken
@@ -64,14 +65,14 @@ internal sealed class DatabaseProof(
     )
     {
         var programs = new EnginePrograms(context.Options, context.Programs, _clock);
-        var batches = new SqliteBatches(
+        var batches = new FileBatches(
             repositories,
             context.Sandbox,
             programs,
             databases,
             context.Options.Deadline / 20
         );
-        var trial = new DatabaseTrial(repositories, _facts, context.Sandbox, programs, batches);
+        var trial = new DatabaseTrial(repositories, _facts, context.Sandbox, engines, programs, batches);
         var report = new DatabaseRows(context.Manifest, history);
         using var budget = new CancellationTokenSource(context.Options.Deadline / 2, _clock);
         var hasLargeStarted = false;
@@ -124,20 +125,28 @@ internal sealed class DatabaseProof(
 
     private EngineVerdict? FindLimit(StoredDatabase database, bool isLate)
     {
+        if (database.Snapshot.IgnoresDatabases)
+        {
+            return EngineVerdict.NotChecked("volumes.ignoreDatabases in dr.yaml lists its volume", "");
+        }
+
         var space = new DriveInfo(context.Sandbox.Folder).AvailableFreeSpace / 2;
-        return database.Snapshot.IgnoresDatabases
-                ? EngineVerdict.NotChecked("volumes.ignoreDatabases in dr.yaml lists its volume", "")
-            : database.Bytes > space
-                ? EngineVerdict.NotChecked(
-                    $"it is larger than half of the free space of the sandbox, {HumanText.Size(space)}",
-                    "set clusters[].proof.directory in dr.yaml to a folder on a larger disk"
-                )
-            : isLate ? EngineVerdict.NotChecked("it waits for its turn", MoreTime)
-            : null;
+        if (database.Bytes > space)
+        {
+            return EngineVerdict.NotChecked(
+                $"it is larger than half of the free space of the sandbox, {HumanText.Size(space)}",
+                "set clusters[].proof.directory in dr.yaml to a folder on a larger disk"
+            );
+        }
+
+        return isLate ? EngineVerdict.NotChecked("it waits for its turn", MoreTime) : null;
     }
 
     private static string Describe(EngineVerdict? verdict) =>
-        verdict is null ? "not a database"
-        : verdict.Reason is "" ? "passed"
-        : verdict.Reason;
+        verdict?.Reason switch
+        {
+            null => "not a database",
+            "" => "passed",
+            var reason => reason,
+        };
 }

@@ -3,7 +3,7 @@ using Dr.Manifests;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Proofs;
-using Dr.Sources.Volumes.Engines;
+using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Proving;

@@ -2,9 +2,9 @@ using Dr.Errors;
 using Dr.Infrastructure.Confinement;
 using Dr.Infrastructure.Hosts;
 using Dr.Modules.Sandboxes;
+using Dr.Node.Files;
 using Dr.Proofs;
 using Dr.Sources.Volumes.Databases;
-using Dr.Sources.Volumes.Engines;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Restic;
 
@@ -15,28 +15,11 @@ internal sealed class DatabaseTrial(
     PointRepositories repositories,
     VolumesFacts facts,
     Sandbox sandbox,
+    EngineCatalog engines,
     EnginePrograms programs,
-    SqliteBatches batches
+    FileBatches batches
 )
 {
-    // Only files and directories remain, so that nothing leads out of the folder. Then the parts are linked by their names.
-    // It prints the links that were not parts, and "pg_wal" if that was only a mount point.
-    private const string Prepare = """
-        cd "$1" && chmod -R u+rwX,go= . || exit 1
-        owner=$2; shift 2; number=0
-        find data -type l -printf '%P\n'
-        find . ! -type f ! -type d -delete || exit 1
-        for name; do
-          number=$((number + 1))
-          rm -rf "data/$name" && mkdir -m 700 -p "$(dirname "data/$name")" && ln -s "$PWD/$number" "data/$name" || exit 1
-        done
-        [ ! -e data/PG_VERSION ] || [ -d data/pg_wal/archive_status ] || echo pg_wal
-        [ ! -e data/ibdata2 ] || echo ibdata2
-        [ -z "$owner" ] || chown -hR "$owner:$owner" .
-        """;
-
-    private static readonly string[] s_notData = ["log", "pg_log", "pg_stat_tmp"];
-
     /// <returns>The database as its restored files have shown it, and null for the verdict if they are not a database.</returns>
     /// <exception cref="DrException">The store failed, or its data is damaged.</exception>
     public async Task<(StoredDatabase Database, EngineVerdict? Verdict)> RunAsync(
@@ -53,32 +36,27 @@ internal sealed class DatabaseTrial(
         var folder = sandbox.NewFolder("volume-database");
         try
         {
-            var (verdict, elsewhere) = await RestoreAsync(stored, folder, cancellationToken);
-            if (verdict is not null)
+            var restored = await RestoreAsync(stored, folder, cancellationToken);
+            if (!restored.Succeeded)
             {
-                return (stored, verdict);
+                return (stored, NotRestored(ResticOutput.Reason(restored)));
             }
 
-            if (isGuess)
+            var parts = PartsOf(stored).Select(part => part.Name);
+            var prepared = await RestoredFiles.PrepareAsync(sandbox.Host, folder, parts, cancellationToken);
+            if (!prepared.Succeeded)
             {
-                var path = stored.IsFile ? Path.GetFileName(stored.Database.Path) : "";
-                var scan = await FileScan.RunAsync(sandbox.Host, Path.Combine(folder, "data"), cancellationToken);
-                if (
-                    scan.Databases.FirstOrDefault(found => found.Path == path && found.Engine == stored.Database.Engine)
-                    is not { } found
-                )
-                {
-                    return (stored, null);
-                }
-
-                stored = stored with { Database = stored.Database with { Version = found.Version } };
+                return (stored, NotRestored(prepared.LastLine));
             }
 
-            return (
-                stored,
-                await FindObstacleAsync(stored, cancellationToken)
-                    ?? await CheckAsync(stored, folder, elsewhere, cancellationToken)
-            );
+            if ((isGuess ? Confirm(stored, folder, cancellationToken) : stored) is not { } confirmed)
+            {
+                return (stored, null);
+            }
+
+            var links = prepared.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+            var obstacle = await FindObstacleAsync(confirmed, cancellationToken);
+            return (confirmed, obstacle ?? await CheckAsync(confirmed, folder, links, cancellationToken));
         }
         finally
         {
@@ -89,137 +67,137 @@ internal sealed class DatabaseTrial(
     /// <summary>Why this machine cannot check it; null if it may.</summary>
     public async Task<EngineVerdict?> FindObstacleAsync(StoredDatabase stored, CancellationToken cancellationToken)
     {
-        const string Yourself =
-            "restore its claim under another name from time to time, and check it with its own tools";
-        var database = stored.Database;
-        return await programs.FindAsync(database.Engine, database.Version, cancellationToken) switch
+        if (await programs.FindAsync(stored.Engine, stored.Database.Version, cancellationToken) is not { } server)
         {
-            null => EngineVerdict.NotChecked(
-                database
-                    is {
-                        Engine: SnapshotDatabase.PostgreSql or SnapshotDatabase.MySql or SnapshotDatabase.MariaDb,
-                        Version: null
-                    }
+            var lacksVersion = stored is { Engine.Check: not null, Database.Version: null };
+            return EngineVerdict.NotChecked(
+                lacksVersion
                     ? "its files do not show the version of its server"
                     : $"Dr has no check for {stored.Row.Database}",
-                Yourself
-            ),
-            { Path: null } server => EngineVerdict.NotChecked($"{server.Name} is not on this machine", server.Hint),
-            _ when stored.Places.Any(place => place.Path.Contains('\uFFFD')) => EngineVerdict.NotChecked(
-                "its path is not valid UTF-8",
-                "rename it"
-            ),
-            _ when stored.Places.FirstOrDefault(place =>
-                    Find(place.Claim)?.CapturedAt is null || Find(place.Claim)!.IsStale != stored.Snapshot.IsStale
-                )
-                    is ({ } claim, _) => new EngineVerdict(
+                "restore its claim under another name from time to time, and check it with its own tools"
+            );
+        }
+
+        if (server.Path is null)
+        {
+            return EngineVerdict.NotChecked($"{server.Name} is not on this machine", server.Hint);
+        }
+
+        if (stored.Places.Any(place => place.Path.Contains('\uFFFD')))
+        {
+            return EngineVerdict.NotChecked("its path is not valid UTF-8", "rename it");
+        }
+
+        var claims = stored.Places.Select(place => place.Claim);
+        if (claims.FirstOrDefault(claim => Find(claim)?.IsStale != stored.Snapshot.IsStale) is { } other)
+        {
+            return new EngineVerdict(
                 SourceProofState.Abnormal,
-                $"its claim {claim} is missing in this point, or is of another backup",
+                $"its claim {other} is missing in this point, or is of another backup",
                 Hint: "fix the findings of the backup, then run it again"
-            ),
-            _ => null,
-        };
+            );
+        }
+
+        return null;
     }
 
     private VolumeSnapshot? Find(string claim) => facts.Snapshots.FirstOrDefault(snapshot => snapshot.Name == claim);
 
-    // The directories of MySQL's logs are not needed, and it could not find InnoDB files under another path.
-    private static IReadOnlyList<DatabasePart> PartsOf(SnapshotDatabase database) =>
-        database.Engine == SnapshotDatabase.PostgreSql ? database.Parts ?? [] : [];
+    private static IReadOnlyList<DatabasePart> PartsOf(StoredDatabase stored) =>
+        stored.Engine.Check?.PartsOf(stored.Database) ?? [];
 
-    private async Task<(EngineVerdict? Failure, string? Elsewhere)> RestoreAsync(
+    /// <summary>Restores it into <c>data</c>, and its other directories into 1, 2, and so on.</summary>
+    /// <returns>The result of restic: the first that has failed, or else the last.</returns>
+    private async Task<HostResult> RestoreAsync(
         StoredDatabase stored,
         string folder,
         CancellationToken cancellationToken
     )
     {
-        var (database, parts) = (stored.Database, PartsOf(stored.Database));
-        IEnumerable<(VolumeSnapshot, string, string)> directories =
-        [
-            (stored.Snapshot, stored.IsFile ? Path.GetDirectoryName(database.Path)! : database.Path, "data"),
-            .. parts.Select((part, index) => (Find(part.Claim)!, part.Path, $"{index + 1}")),
-        ];
-        foreach (var (snapshot, path, name) in directories)
+        var path = stored.Database.Path;
+        var result = stored.Engine.IsFile
+            ? await RestoreAsync(
+                stored.Snapshot,
+                FileSamples.DirectoryOf(path),
+                stored.Engine.PathsOf(Path.GetFileName(path)),
+                "data"
+            )
+            : await RestoreAsync(stored.Snapshot, path, [], "data");
+        foreach (var (index, part) in PartsOf(stored).Index())
         {
-            var files = stored.IsFile ? SqliteCopy.FilesOf(Path.GetFileName(database.Path)) : [];
-            var result = await RestoredFiles.RestoreAsync(
-                await repositories.OpenAsync(snapshot),
-                snapshot,
-                path,
-                files,
-                Path.Combine(folder, name),
-                cancellationToken
-            );
-            if (!result.Succeeded)
+            if (result.Succeeded)
             {
-                return (NotRestored(ResticOutput.Reason(result)), null);
+                result = await RestoreAsync(Find(part.Claim)!, part.Path, [], $"{index + 1}");
             }
         }
 
-        var owner = Environment.IsPrivilegedProcess ? $"{ConfinedFolder.UnprivilegedId}" : "";
-        var command = HostCommand.Shell(Prepare, [folder, owner, .. parts.Select(part => part.Name)]) with
+        return result;
+
+        async Task<HostResult> RestoreAsync(
+            VolumeSnapshot snapshot,
+            string directory,
+            IEnumerable<string> files,
+            string name
+        )
         {
-            Timeout = Timeout.InfiniteTimeSpan,
-        };
-        var prepared = await sandbox.Host.RunAsync(command, cancellationToken);
-
-        // Configuration files, certificates and sockets have a dot in their names.
-        var elsewhere = prepared
-            .Output.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Except(parts.Select(part => part.Name))
-            .Except(s_notData)
-            .FirstOrDefault(name => !stored.IsFile && (name.Contains('/') || !name.Contains('.')));
-        return (prepared.Succeeded ? null : NotRestored(prepared.LastLine), elsewhere);
-
-        static EngineVerdict NotRestored(string why) =>
-            EngineVerdict.NotChecked(
-                "its files could not be restored on this machine",
-                "check the free space of the sandbox, then prove the point again",
-                why
-            );
+            var restic = await repositories.OpenAsync(snapshot);
+            var target = Path.Combine(folder, name);
+            return await RestoredFiles.RestoreAsync(restic, snapshot, directory, files, target, cancellationToken);
+        }
     }
 
+    private static EngineVerdict NotRestored(string why) =>
+        EngineVerdict.NotChecked(
+            "its files could not be restored on this machine",
+            "check the free space of the sandbox, then prove the point again",
+            why
+        );
+
+    /// <returns>A guessed database with the version that its restored files show; null if they are not such a database.</returns>
+    private StoredDatabase? Confirm(StoredDatabase guess, string folder, CancellationToken cancellationToken)
+    {
+        var path = guess.Engine.IsFile ? Path.GetFileName(guess.Database.Path) : "";
+        var samples = FileListing.Search(Path.Combine(folder, "data"), engines.Search, cancellationToken);
+        var found = engines.Recognize(samples).Find(found => found.Path == path && found.Engine == guess.Engine);
+        return found is null ? null : guess with { Database = guess.Database with { Version = found.Version } };
+    }
+
+    /// <param name="links">Those that the data directory had.</param>
     private async Task<EngineVerdict> CheckAsync(
         StoredDatabase stored,
         string folder,
-        string? elsewhere,
+        string[] links,
         CancellationToken cancellationToken
     )
     {
         var database = stored.Database;
-        var server = (await programs.FindAsync(database.Engine, database.Version, cancellationToken))!;
-        var confined = new ConfinedFolder(folder, server.Folders, sandbox.Clock);
-        var verdict = await (
-            database.Engine switch
-            {
-                SnapshotDatabase.PostgreSql => PostgreSqlCheck.RunAsync(
-                    confined,
-                    database.Version!,
-                    sandbox.Clock,
-                    cancellationToken
-                ),
-                SnapshotDatabase.Sqlite => SqliteCheck.RunAsync(
-                    confined,
-                    server.Path!,
-                    Path.GetFileName(database.Path),
-                    cancellationToken
-                ),
-                _ => MySqlCheck.RunAsync(confined, server, sandbox.Clock, cancellationToken),
-            }
-        );
 
         // Only a copy by the engine's own method is known to have all its files where Dr has put them.
-        var mayLackFiles = elsewhere is not null
-            ? database.Consistency != Consistency.Database || elsewhere == "ibdata2"
-            : verdict.State == SourceProofState.Failed
-                && database.Consistency != Consistency.Database
-                && PartsOf(database).Count < database.Parts?.Count;
-        return mayLackFiles
-            ? EngineVerdict.NotChecked(
-                "it has files that Dr cannot put together here",
-                "see \"What the check needs\" in docs/reference/databases.md",
-                elsewhere is null ? verdict.Detail : $"{elsewhere} is a link, is empty, or needs a setting"
-            )
+        var mayLackFiles = database.Consistency != Consistency.Database;
+        if (mayLackFiles && FindElsewhere(stored, folder, links) is { } elsewhere)
+        {
+            return EngineVerdict.Scattered($"{elsewhere} is a link, or is empty");
+        }
+
+        var server = (await programs.FindAsync(stored.Engine, database.Version, cancellationToken))!;
+        var restored = new RestoredDatabase(
+            database,
+            new ConfinedFolder(folder, server.Folders, sandbox.Clock),
+            server,
+            sandbox.Clock
+        );
+        var verdict = await stored.Engine.Check!.RunAsync(restored, cancellationToken);
+        var lacksParts = PartsOf(stored).Count < database.Parts?.Count;
+        return verdict.State == SourceProofState.Failed && mayLackFiles && lacksParts
+            ? EngineVerdict.Scattered(verdict.Detail)
             : verdict;
+    }
+
+    private static string? FindElsewhere(StoredDatabase stored, string folder, string[] links)
+    {
+        // Configuration files, certificates and sockets have a dot in their names.
+        var ofData = links.Where(name => name.Contains('/') || !name.Contains('.'));
+        var elsewhere = stored.Engine.Check!.FindElsewhere(Path.Combine(folder, "data"), ofData);
+        return elsewhere.Except(PartsOf(stored).Select(part => part.Name)).FirstOrDefault();
     }
 }

@@ -44,7 +44,8 @@ internal sealed record ProofRotation(long Day, long? ReadLimit = null)
     /// <summary>A file that exceeds the limit is left to the check. So is one whose name is not valid UTF-8 or is very long.</summary>
     public List<SnapshotFile> Files(IReadOnlyList<SnapshotFile> files)
     {
-        var (sample, bytes) = (new List<SnapshotFile>(), 0L);
+        var sample = new List<SnapshotFile>();
+        var bytes = 0L;
         foreach (var file in files.Where(file => !file.Path.Contains('\uFFFD') && file.Path.Length <= 1024))
         {
             if (bytes + file.Size <= SampleLimit)

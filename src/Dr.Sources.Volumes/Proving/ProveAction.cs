@@ -52,7 +52,8 @@ internal sealed class ProveAction(VolumeTools tools, RestoreSource.FromPoint sou
             }
         }
 
-        var (volumes, files) = (rotation.Volumes(snapshots).ToList(), new List<SnapshotFile>());
+        var volumes = rotation.Volumes(snapshots).ToList();
+        var files = new List<SnapshotFile>();
         foreach (var snapshot in volumes)
         {
             var restic = await repositories.OpenAsync(snapshot);

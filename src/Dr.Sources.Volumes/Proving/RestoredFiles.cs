@@ -1,4 +1,5 @@
 using Dr.Errors;
+using Dr.Infrastructure.Confinement;
 using Dr.Infrastructure.Hosts;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Restic;
@@ -8,6 +9,8 @@ namespace Dr.Sources.Volumes.Proving;
 /// <summary>Restores files of a snapshot into a folder of a proof, and removes them.</summary>
 internal static class RestoredFiles
 {
+    private static readonly string s_prepare = EmbeddedScript.Read(typeof(RestoredFiles), "prepare-files.sh");
+
     /// <param name="directory">Relative to the volume.</param>
     /// <param name="files">Relative to that directory; none for all that is in it.</param>
     /// <exception cref="DrException">The store failed, or a pack is damaged.</exception>
@@ -46,6 +49,24 @@ internal static class RestoredFiles
                 ResticCheck.RepairHint
             )
             : result;
+    }
+
+    /// <summary>Makes the files in a folder safe for a <see cref="ConfinedFolder"/>. See <c>prepare-files.sh</c>.</summary>
+    /// <param name="parts">The names in <c>data</c> of the directories 1, 2, and so on.</param>
+    /// <returns>As its output, the links that it has removed from <c>data</c>.</returns>
+    public static Task<HostResult> PrepareAsync(
+        IHost host,
+        string folder,
+        IEnumerable<string> parts,
+        CancellationToken cancellationToken
+    )
+    {
+        var owner = Environment.IsPrivilegedProcess ? $"{ConfinedFolder.UnprivilegedId}" : "";
+        var command = HostCommand.Shell(s_prepare, [folder, owner, .. parts]) with
+        {
+            Timeout = Timeout.InfiniteTimeSpan,
+        };
+        return host.RunAsync(command, cancellationToken);
     }
 
     /// <summary>A restored directory may deny access even to its owner.</summary>

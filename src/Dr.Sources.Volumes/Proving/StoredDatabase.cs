@@ -6,14 +6,12 @@ using Dr.Sources.Volumes.Restic;
 namespace Dr.Sources.Volumes.Proving;
 
 /// <summary>A database in a point, with the snapshot that has its file or its data directory.</summary>
-internal sealed record StoredDatabase(VolumeSnapshot Snapshot, SnapshotDatabase Database)
+internal sealed record StoredDatabase(VolumeSnapshot Snapshot, SnapshotDatabase Database, DatabaseEngine Engine)
 {
     private const string Separator = ":/";
 
     /// <summary><c>NAMESPACE/CLAIM:/PATH</c>.</summary>
     public string Name => $"{Snapshot.Name}{Separator}{Database.Path}";
-
-    public bool IsFile => Database.Engine is SnapshotDatabase.Sqlite or SnapshotDatabase.Bbolt;
 
     /// <summary>Null until its files are listed.</summary>
     public long? Bytes { get; init; }
@@ -31,32 +29,44 @@ internal sealed record StoredDatabase(VolumeSnapshot Snapshot, SnapshotDatabase 
 
     /// <summary>Its own directory or files, and then its other directories.</summary>
     public IEnumerable<(string Claim, string Path)> Places =>
-        (IsFile ? SqliteCopy.FilesOf(Database.Path) : [Database.Path])
+        Engine
+            .PathsOf(Database.Path)
             .Select(path => (Snapshot.Name, path))
             .Concat((Database.Parts ?? []).Select(part => (part.Claim, part.Path)));
 
     /// <summary>Those that the backup has recorded.</summary>
-    public static IEnumerable<StoredDatabase> Of(VolumesFacts facts) =>
+    public static IEnumerable<StoredDatabase> Of(VolumesFacts facts, EngineCatalog engines) =>
         from snapshot in facts.Snapshots
         from database in snapshot.Databases ?? []
         where database.PartOf is null
-        select new StoredDatabase(snapshot, database);
+        select new StoredDatabase(snapshot, database, engines.Named(database.Engine));
 
     /// <summary>Those of the last proof that the backup has not recognized. If their files are still there, damage may be the reason.</summary>
-    public static IEnumerable<StoredDatabase> Unrecognized(VolumesFacts facts, DatabaseHistory history) =>
-        from earlier in history.Current.ExceptBy(Of(facts).Select(database => database.Name), earlier => earlier.Name)
+    public static IEnumerable<StoredDatabase> Unrecognized(
+        VolumesFacts facts,
+        DatabaseHistory history,
+        EngineCatalog engines
+    ) =>
+        from earlier in history.Current.ExceptBy(
+            Of(facts, engines).Select(database => database.Name),
+            earlier => earlier.Name
+        )
         where earlier.LastPassed is not null || earlier.Failure is not null
         let words = earlier.Name.Split(Separator, 2)
         from snapshot in facts.Snapshots
         where snapshot.Name == words[0]
         select new StoredDatabase(
             snapshot,
-            new(earlier.Engine, words[1], Consistency.Unknown) { Version = earlier.Version }
+            new(earlier.Engine, words[1], Consistency.Unknown) { Version = earlier.Version },
+            engines.Named(earlier.Engine)
         );
 
     /// <summary>For a snapshot of a release that recorded none: those that the names of its files suggest.</summary>
-    public static IEnumerable<StoredDatabase> Guess(VolumeSnapshot snapshot, IEnumerable<SnapshotFile> files) =>
-        FileScan
-            .OfNames(files.Select(file => (file.Path, file.Size)))
-            .Select(found => new StoredDatabase(snapshot, new(found.Engine, found.Path, Consistency.Unknown)));
+    public static IEnumerable<StoredDatabase> Guess(
+        VolumeSnapshot snapshot,
+        IEnumerable<SnapshotFile> files,
+        EngineCatalog engines
+    ) =>
+        from found in engines.Guess(files.Select(file => (file.Path, file.Size)))
+        select new StoredDatabase(snapshot, new(found.Engine.Name, found.Path, Consistency.Unknown), found.Engine);
 }

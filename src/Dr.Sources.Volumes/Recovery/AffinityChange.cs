@@ -15,7 +15,8 @@ internal sealed class AffinityChange(ApiClient api, string folder)
     /// <returns>Why it was not changed; null if it points at the new node.</returns>
     public async Task<string?> RunAsync(VolumeTarget target, bool spareReadyNode, CancellationToken cancellationToken)
     {
-        var (name, objects) = (VolumeObjects.NameOf(target.Volume), new VolumeObjects(api, folder));
+        var name = VolumeObjects.NameOf(target.Volume);
+        var objects = new VolumeObjects(api, folder);
         var hostname =
             (await FindNodeAsync(target.Host, cancellationToken)).Label(ClusterVolume.HostnameLabel) ?? target.Host;
         if (await api.FindAsync(name, cancellationToken) is { } current)

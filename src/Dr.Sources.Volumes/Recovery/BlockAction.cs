@@ -17,11 +17,9 @@ internal sealed class BlockAction(HostSet hosts, TargetApi api) : IStepAction
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         using var client = await api.ConnectAsync(cancellationToken);
-        var (objects, blocked, findings) = (
-            new VolumeObjects(client, context.Folder),
-            new List<string>(),
-            new List<Finding>()
-        );
+        var objects = new VolumeObjects(client, context.Folder);
+        var blocked = new List<string>();
+        var findings = new List<Finding>();
         // If the user has started the nodes, pods are running already, and a driver may have given them empty volumes.
         var hasStarted = context.Ended.ContainsKey(VolumesSteps.Mounts);
         var survivors = hasStarted
@@ -95,7 +93,8 @@ internal sealed class BlockAction(HostSet hosts, TargetApi api) : IStepAction
         CancellationToken cancellationToken
     )
     {
-        var (name, lost) = (VolumeObjects.ClaimOf(claim), new List<Finding>());
+        var name = VolumeObjects.ClaimOf(claim);
+        var lost = new List<Finding>();
         foreach (
             var pod in (
                 await client.ListPodsAsync(name.Namespace, ("fieldSelector", "spec.nodeName!="), cancellationToken)

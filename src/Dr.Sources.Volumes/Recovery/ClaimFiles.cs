@@ -22,7 +22,8 @@ internal sealed class ClaimFiles(VolumeTools tools, TargetApi api)
         CancellationToken cancellationToken
     )
     {
-        var (inventory, claims) = (plan.Inventory.RequiredVolumes, plan.Claims!);
+        var inventory = plan.Inventory.RequiredVolumes;
+        var claims = plan.Claims!;
         var found = claims
             .Where(claim => !inventory.Exclude.Contains(claim.Captured))
             .Join(

@@ -16,36 +16,17 @@ internal sealed class CloneFiles(IHost host, NodeVolume volume, RestorePlan plan
     private const string Configuration =
         @".*(\.(cfg|cnf|conf|env|ini|json|php|properties|toml|xml|ya?ml)|/\.env\.[a-z.]+)";
 
-    // Further parameters: the patterns for grep, the script for sed, and the files' names. Prints the names of those that it edits.
-    private const string Redirect =
-        VolumeScripts.Places
-        + """
-
-            [ -d "$new" ] && [ ! -e "$stage/cleared" ] || exit 0
-            set -e; export LC_ALL=C; cd "$new"
-            find . -regextype posix-extended -type f -size -1025k -iregex "$3" \
-              -exec sh -c 'grep -lZIiE -e "$0" -- "$@"; [ $? -le 1 ]' "$1" {} + >>"$stage/redirected"
-            xargs -0r sed -Ei -e "$2" -- <"$stage/redirected"
-            sort -zu "$stage/redirected"
-            """;
-
-    // Further parameters: the options and the patterns for grep, the paths to skip, and tests for find.
-    private const string Search =
-        VolumeScripts.Places
-        + """
-
-            set -e; export LC_ALL=C; cd "$path"; options=$1 patterns=$2 skipped=$3; shift 3
-            export options
-            find . -regextype posix-extended -iregex "$skipped" -prune -o -type f "$@" \
-              -exec sh -c 'grep "$options" -ZIiE -e "$0" -- "$@"; [ $? -le 1 ]' "$patterns" {} +
-            """;
-
     // These only record where the original has connected to.
     private const string Records = @".*/(logs?|\.dr-before-[^/]*|[^/]*\.(log|err)([.-][0-9-]+)?)";
 
     // Libraries and their examples are full of addresses. An application has its own settings near the top.
     private const string Examples =
         @"\.(/[^/]+){5}|.*/(node_modules|vendor|site-packages|tests?|docs?|[^/]*(example|sample|lock)[^/]*)";
+
+    private static readonly string s_redirect =
+        VolumeScripts.Places + EmbeddedScript.Read(typeof(CloneFiles), "redirect-files.sh");
+    private static readonly string s_search =
+        VolumeScripts.Places + EmbeddedScript.Read(typeof(CloneFiles), "search-files.sh");
 
     private readonly PlannedClaim? _claim = plan.Claims?.FirstOrDefault(claim => claim.Captured == snapshot.Name);
 
@@ -64,7 +45,7 @@ internal sealed class CloneFiles(IHost host, NodeVolume volume, RestorePlan plan
         );
 
         // Twice, because two names may share the character between them.
-        var files = NamesIn(await RunAsync(Redirect, [patterns, script + script, Configuration], cancellationToken));
+        var files = NamesIn(await RunAsync(s_redirect, [patterns, script + script, Configuration], cancellationToken));
         return Report(
             Severity.Notice,
             $"the addresses of {clone.Original} were changed to those of {clone.Name}",
@@ -87,10 +68,10 @@ internal sealed class CloneFiles(IHost host, NodeVolume volume, RestorePlan plan
             .Select(each => each.Pattern)
             .Concat(clone.Addresses.Select(address => $@"\b{Regex.Escape(address)}\b"));
         var original = NamesIn(
-            await RunAsync(Search, ["-l", string.Join('\n', patterns), Records, "-size", "-1025k"], cancellationToken)
+            await RunAsync(s_search, ["-l", string.Join('\n', patterns), Records, "-size", "-1025k"], cancellationToken)
         );
         var lines = await RunAsync(
-            Search,
+            s_search,
             [
                 "-H",
                 "host|server|addr|://|port|sql|database|db",

@@ -23,7 +23,8 @@ internal sealed class FillAction(VolumeTools tools, RestoreSource.FromPoint sour
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var (plan, volumes) = (context.Plan, context.Plan.RequiredVolumes);
+        var plan = context.Plan;
+        var volumes = context.Plan.RequiredVolumes;
         using var client = await api.ConnectAsync(cancellationToken);
         var repositories = new PointRepositories(tools, source, null, cancellationToken);
         // A password that cannot be opened must fail the step before a claim is changed.
@@ -34,10 +35,8 @@ internal sealed class FillAction(VolumeTools tools, RestoreSource.FromPoint sour
             )
             .Select(fill => new ClaimFill(client, context, fill))
             .ToList();
-        var (filled, failures) = (
-            new ConcurrentDictionary<VolumeFill, FilledVolume>(),
-            new ConcurrentDictionary<VolumeFill, DrException>()
-        );
+        var filled = new ConcurrentDictionary<VolumeFill, FilledVolume>();
+        var failures = new ConcurrentDictionary<VolumeFill, DrException>();
         await EachAsync((claim, stop) => claim.PrepareAsync(stop));
 
         var cluster = await ClusterStorage.ReadAsync(client, needsNodes: true, cancellationToken);

@@ -18,7 +18,8 @@ internal static class FillCheck
         CancellationToken cancellationToken
     )
     {
-        var (fills, restored) = (context.Plan.RequiredVolumes.Fills, new List<(VolumeSnapshot, FilledVolume)>());
+        var fills = context.Plan.RequiredVolumes.Fills;
+        var restored = new List<(VolumeSnapshot, FilledVolume)>();
         if (fills.Count == 0)
         {
             return restored;

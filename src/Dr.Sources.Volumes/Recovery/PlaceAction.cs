@@ -18,12 +18,15 @@ internal sealed class PlaceAction(HostSet hosts, TargetCheck check) : IStepActio
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var (plan, host) = (context.Plan, context.Step.Host!);
+        var plan = context.Plan;
+        var host = context.Step.Host!;
         var staged = context.Facts<StagedVolumes>(RestoreStep.IdOn(host, VolumesSteps.Stage));
         var states = staged.States;
         // A pod may have started while other hosts were staging.
         await check.RunAsync(plan.RequiredVolumes, staged.Pending(plan.RequiredVolumes), cancellationToken);
-        var (placed, old, findings) = (new List<string>(), new List<string>(), new List<Finding>());
+        var placed = new List<string>();
+        var old = new List<string>();
+        var findings = new List<Finding>();
         foreach (var target in plan.RequiredVolumes.Targets.Where(target => states.ContainsKey(target.Volume)))
         {
             var volume = new NodeVolume(plan.Run, target, plan.Inventory.Host(host).Directory);

@@ -20,13 +20,12 @@ internal sealed class StageAction(VolumeTools tools, HostSet hosts, RestoreSourc
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var (plan, entry) = (context.Plan, context.Plan.Inventory.Host(context.Step.Host!));
+        var plan = context.Plan;
+        var entry = context.Plan.Inventory.Host(context.Step.Host!);
         var repositories = new PointRepositories(tools, source, null, cancellationToken);
-        var (states, findings, installing) = (
-            new Dictionary<string, string>(),
-            new List<Finding>(),
-            ResticInstallation.RunAsync(tools, hosts[entry.Name], entry.Directory, cancellationToken)
-        );
+        var states = new Dictionary<string, string>();
+        var findings = new List<Finding>();
+        var installing = ResticInstallation.RunAsync(tools, hosts[entry.Name], entry.Directory, cancellationToken);
         foreach (var target in plan.RequiredVolumes.Targets.Where(target => target.Host == entry.Name))
         {
             try

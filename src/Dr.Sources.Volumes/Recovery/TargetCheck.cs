@@ -84,7 +84,8 @@ internal sealed class TargetCheck(HostSet hosts, TargetApi api, IReadOnlyList<Vo
 
     private static bool Conflicts(VolumeTarget target, DirectoryUser user, NodeDirectories node)
     {
-        var (own, other) = (node.LocationOf(target.Path), node.LocationOf(user.Path));
+        var own = node.LocationOf(target.Path);
+        var other = node.LocationOf(user.Path);
         // Monitoring pods mount the directories above all volumes. A released volume has handed its directory over to its successor.
         return user.Volume is null
             ? NodeDirectories.IsWithin(other, own)
@@ -102,7 +103,8 @@ internal sealed class TargetCheck(HostSet hosts, TargetApi api, IReadOnlyList<Vo
     // A mount would follow the old data when that is renamed. If the volume itself is a mount point, only its entries are renamed.
     private static void RefuseMounts(VolumeTarget target, NodeDirectories node)
     {
-        var (path, location) = (node.Directories[target.Path].Resolved, node.LocationOf(target.Path));
+        var path = node.Directories[target.Path].Resolved;
+        var location = node.LocationOf(target.Path);
         var isMountPoint = node.Mounts.Any(mount => mount.Point == path);
         foreach (var mount in node.Mounts.Where(mount => mount.Point != path))
         {

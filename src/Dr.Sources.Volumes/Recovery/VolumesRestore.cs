@@ -44,7 +44,9 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
         CancellationToken cancellationToken
     )
     {
-        var (inventory, point, kind) = (plan.Inventory, (RestoreSource.FromPoint)source, plan.KindOfVolumes());
+        var inventory = plan.Inventory;
+        var point = (RestoreSource.FromPoint)source;
+        var kind = plan.KindOfVolumes();
         if (kind == VolumesKind.Sample)
         {
             return plan.With([], [VolumesSteps.Proving]);
@@ -104,7 +106,8 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
 
     public IReadOnlyList<IStepAction> Actions(RestorePlan plan, RestoreSource source)
     {
-        var (hosts, point) = (HostSet.Of(plan.Inventory, setup.Clock), (RestoreSource.FromPoint)source);
+        var hosts = HostSet.Of(plan.Inventory, setup.Clock);
+        var point = (RestoreSource.FromPoint)source;
         var api = ApiOf(plan.Inventory);
         var check = new TargetCheck(hosts, api, VolumesFacts.Of(point.Point.Manifest).Snapshots);
         return

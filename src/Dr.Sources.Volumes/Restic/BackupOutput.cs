@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Pipelines;
@@ -6,12 +5,12 @@ using Dr.Runs;
 
 namespace Dr.Sources.Volumes.Restic;
 
-/// <summary>Reads the output of a backup script as it comes. It reports the progress, and keeps the other lines.</summary>
-/// <param name="advanced">Called whenever the script shows progress.</param>
+/// <summary>Reads the output of <c>restic backup</c> as it comes. It reports the progress, and keeps the other lines.</summary>
+/// <param name="advanced">Called whenever the backup shows progress.</param>
 internal sealed class BackupOutput(string step, TimeProvider clock, Action<RunEvent> advanced) : ForwardStream
 {
-    // The names of databases and of changed files.
-    private const int MaxKept = 64 << 20;
+    // Apart from its status, restic prints only its summary here.
+    private const int MaxKept = 1 << 20;
 
     // restic reads in bursts of several packs, and unchanged files count as read at once.
     private static readonly TimeSpan s_rateWindow = TimeSpan.FromMinutes(2);
@@ -25,6 +24,13 @@ internal sealed class BackupOutput(string step, TimeProvider clock, Action<RunEv
     public override bool CanWrite => true;
 
     public string Kept => $"{_kept}";
+
+    /// <summary>A listing of the volume has come this far, which also shows the total.</summary>
+    public void Listed(long bytes)
+    {
+        _total = Math.Max(_total ?? 0, bytes);
+        advanced(new RunEvent(step, RunEventKind.Progressed, "", _done.Bytes, _total));
+    }
 
     public override void Write(ReadOnlySpan<byte> buffer)
     {
@@ -48,15 +54,6 @@ internal sealed class BackupOutput(string step, TimeProvider clock, Action<RunEv
         {
             Advance(((long?)status["files_done"] ?? 0, (long?)status["bytes_done"] ?? 0));
             return;
-        }
-
-        if (
-            line.Split(' ') is ["listed", _, var size]
-            && long.TryParse(size, CultureInfo.InvariantCulture, out var bytes)
-        )
-        {
-            _total = Math.Max(_total ?? 0, bytes);
-            advanced(new RunEvent(step, RunEventKind.Progressed, "", _done.Bytes, _total));
         }
 
         if (_kept.Length < MaxKept)

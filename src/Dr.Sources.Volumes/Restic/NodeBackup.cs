@@ -1,75 +1,81 @@
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Nodes;
+using Dr.Node.Protocol;
 using Dr.Runs;
 using Dr.Sources.Volumes.Gateway;
 
 namespace Dr.Sources.Volumes.Restic;
 
-/// <summary>Runs backup scripts on one node, for as long as they make progress.</summary>
-/// <param name="Timeout">For one script, with or without progress; null for none.</param>
+/// <summary>Runs sessions of dr-node that write to the repository, for as long as they make progress.</summary>
+/// <param name="Timeout">For one session, with or without progress; null for none.</param>
 internal sealed record NodeBackup(
     NodeRestic Restic,
+    NodeProgram Program,
     ResticWriter Writer,
     VolumeTools Tools,
     TimeSpan? Timeout,
     IProgress<RunEvent> Progress
 )
 {
-    /// <summary>One restic must leave some of the writer's uploads to the others.</summary>
-    public const string Connections = "--option=rest.connections=3";
+    // A copy holds nothing that production waits for, unless it has hooks. It outlasts every outage that its SSH connection does.
+    private static readonly TimeSpan s_silence = TimeSpan.FromSeconds(60);
 
-    // restic prints its status every two seconds, despite --quiet. A script calls `lower` unless an application waits for it.
-    private const string Prelude = """
-        export RESTIC_PROGRESS_FPS=0.5
-        lower() { renice -n 10 -p $$; ionice -c 2 -n 7 -p $$; echo 1000 >/proc/$$/oom_score_adj; } >/dev/null 2>&1
-
-        """;
+    private static readonly TimeSpan s_cleanup = TimeSpan.FromSeconds(10);
 
     /// <param name="step">The step whose progress is reported.</param>
-    /// <inheritdoc cref="NodeRestic.RunAsync"/>
-    public async Task<HostResult> RunAsync(
+    /// <param name="hookTime">How long its hooks may take together. They show no progress, and they finish when it is cancelled.</param>
+    /// <inheritdoc cref="NodeRestic.WithGatewayAsync"/>
+    public async Task<T> RunAsync<T>(
         string step,
-        string script,
-        IReadOnlyList<string> parameters,
-        TimeSpan grace,
-        CancellationToken cancellationToken,
-        params IReadOnlyList<string> lines
+        TimeSpan hookTime,
+        Func<BackupSession, CancellationToken, Task<T>> run,
+        CancellationToken cancellationToken
     )
     {
-        // The grace covers the hooks, which show no progress.
-        var limit = Tools.StallTimeout + grace;
-        using var stalled = new CancellationTokenSource(limit, Tools.Clock);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, stalled.Token);
-        await using var output = new BackupOutput(step, Tools.Clock, Advanced);
+        var ending = hookTime + s_cleanup;
+        var stallLimit = Tools.StallTimeout + ending;
+        using var stalled = new CancellationTokenSource(stallLimit, Tools.Clock);
+        using var late = new CancellationTokenSource(Timeout ?? System.Threading.Timeout.InfiniteTimeSpan, Tools.Clock);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, stalled.Token, late.Token);
         try
         {
-            var timeout = Timeout ?? System.Threading.Timeout.InfiniteTimeSpan;
-            var result = await Restic
-                .With(output)
-                .RunAsync(
-                    GatewayRights.Append(Writer),
-                    Prelude + script,
-                    parameters,
-                    timeout,
-                    grace,
-                    stop.Token,
-                    lines
-                );
-            return result with { Output = output.Kept };
+            return await Restic.WithGatewayAsync(GatewayRights.Append(Writer), RunSessionAsync);
         }
         catch (OperationCanceledException)
-            when (stalled.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+            when (stop.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            throw new HostException(
-                $"the copy on {Restic.Host.Name} made no progress for {HumanText.Duration(Tools.StallTimeout)}",
-                "check the node's disks and mounts; the next backup continues the copy"
-            );
+            throw late.IsCancellationRequested ? Restic.Late(Timeout!.Value) : Stalled();
+        }
+
+        async Task<T> RunSessionAsync(RepositoryAccess access)
+        {
+            await using var node = Program.Start(OptionsFor(access, ending));
+            await using var output = new BackupOutput(step, Tools.Clock, Advanced);
+            var work = await node.RequestAsync(new CreateWorkDirectory($"{Restic.Folder}/restic."), stop.Token);
+            return await run(new BackupSession(node, $"{Restic.Folder}/restic", work.Path, access, output), stop.Token);
         }
 
         void Advanced(RunEvent progress)
         {
-            stalled.CancelAfter(limit);
+            stalled.CancelAfter(stallLimit);
             Progress.Report(progress);
         }
     }
+
+    private static SessionOptions OptionsFor(RepositoryAccess access, TimeSpan ending) =>
+        new()
+        {
+            ReplyTimeout = System.Threading.Timeout.InfiniteTimeSpan,
+            Silence = s_silence,
+            Ending = ending,
+            Forward = access.Forward,
+            OutputLimit = NodeRestic.OutputLimit,
+        };
+
+    private HostException Stalled() =>
+        new(
+            $"the copy on {Restic.Host.Name} made no progress for {HumanText.Duration(Tools.StallTimeout)}",
+            "check the node's disks and mounts; the next backup continues the copy"
+        );
 }

@@ -1,4 +1,3 @@
-using System.Text;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
 using Dr.Randomness;
@@ -10,37 +9,15 @@ namespace Dr.Sources.Volumes.Restic;
 /// <param name="folder">Holds the binary on the node, and its temporary files.</param>
 internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, IRandomSource random)
 {
+    /// <summary>restic prints an error for each file that it cannot read.</summary>
+    public const int OutputLimit = 64 << 20;
+
     // Below the ports of NodePort Services and of outgoing connections.
     private const int FirstPort = 20000;
     private const int Ports = 10000;
     private const int PortAttempts = 3;
 
-    // restic prints an error for each file that it cannot read.
-    private const int OutputLimit = 64 << 20;
-
-    // The secrets arrive on stdin, which then stays open. It ends if Dr dies, which kills restic and lets the script finish.
-    private const string Prelude = """
-        folder=$1 url=$2 user=$3; shift 3
-        IFS= read -r password && IFS= read -r token || exit 1
-        trap '' HUP PIPE
-        work="$folder/restic.$$"
-        (umask 077; mkdir -p "$work") || exit 1
-        trap 'rm -rf "$work"' EXIT
-        exec 3<&0 </dev/null
-        stock() {
-          unset RESTIC_PASSWORD_FILE RESTIC_PASSWORD_COMMAND RESTIC_REPOSITORY_FILE
-          RESTIC_REPOSITORY=$url RESTIC_PASSWORD=$password RESTIC_REST_USERNAME=$user RESTIC_REST_PASSWORD=$token TMPDIR=$work \
-            "$folder/restic" --cache-dir "$work" --quiet "$@" 3<&- &
-          child=$!
-          { echo 1000 >"/proc/$child/oom_score_adj"; } 2>/dev/null
-          { read -r _ <&3; kill -KILL $child; } >/dev/null 2>&1 &
-          watcher=$!
-          wait $child; code=$?
-          kill $watcher 2>/dev/null
-          return $code
-        }
-
-        """;
+    private static readonly string s_prelude = EmbeddedScript.Read(typeof(NodeRestic), "stock-restic.sh");
 
     public IHost Host => host;
 
@@ -48,46 +25,56 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
 
     public ResticFiles Files => local.Files;
 
-    /// <summary>Takes the output of a script as it comes; null to return it at the end.</summary>
-    private Stream? Output { get; init; }
-
-    public NodeRestic With(Stream output) => new(host, folder, local, random) { Output = output };
-
     /// <summary>Runs a script in which <c>stock ARGUMENT…</c> calls restic, and <c>$work</c> is a private folder.</summary>
     /// <param name="grace">How long the script needs to finish after restic was killed.</param>
-    /// <param name="lines">What the script can read from descriptor 3 before it calls restic.</param>
-    /// <exception cref="HostException">The node cannot be reached, or the time is over.</exception>
-    /// <exception cref="Errors.DrException">The store failed.</exception>
-    public async Task<HostResult> RunAsync(
+    /// <inheritdoc cref="WithGatewayAsync"/>
+    public Task<HostResult> RunAsync(
         GatewayRights rights,
         string script,
         IReadOnlyList<string> parameters,
         TimeSpan timeout,
         TimeSpan grace,
-        CancellationToken cancellationToken,
-        params IReadOnlyList<string> lines
+        CancellationToken cancellationToken
     )
     {
-        await using var gateway = new ResticGateway(local.Files, rights, random);
-        var input = $"{string.Join('\n', [local.Password, gateway.Token, .. lines])}\n";
-        for (var attempt = 1; ; attempt++)
+        return WithGatewayAsync(rights, RunScriptAsync);
+
+        async Task<HostResult> RunScriptAsync(RepositoryAccess access)
         {
-            var port = HostSet.IsOverSsh(host) ? RandomPort() : gateway.Port;
             var command = HostCommand.Shell(
-                Prelude + script,
-                [folder, ResticGateway.UrlOf(port), ResticGateway.User, .. parameters]
+                s_prelude + script,
+                [folder, access.Url, ResticGateway.User, .. parameters]
             ) with
             {
-                Input = input,
-                Pipes = Output is null ? null : (new MemoryStream(Encoding.UTF8.GetBytes(input)), Output),
+                Input = $"{access.Password}\n{access.Token}\n",
                 OutputLimit = OutputLimit,
-                Forward = (port, gateway.Port),
+                Forward = access.Forward,
                 Timeout = timeout,
                 Grace = grace,
             };
             try
             {
-                var result = await host.RunAsync(command, cancellationToken);
+                return await host.RunAsync(command, cancellationToken);
+            }
+            catch (HostException exception) when (exception.Message == command.Late(host.Name).Message)
+            {
+                throw Late(timeout);
+            }
+        }
+    }
+
+    /// <summary>Serves the repository while a command runs on the node. It is run again if the node refuses the port.</summary>
+    /// <exception cref="HostException">The node cannot be reached, or the time is over.</exception>
+    /// <exception cref="Errors.DrException">The store failed.</exception>
+    public async Task<T> WithGatewayAsync<T>(GatewayRights rights, Func<RepositoryAccess, Task<T>> run)
+    {
+        await using var gateway = new ResticGateway(local.Files, rights, random);
+        for (var attempt = 1; ; attempt++)
+        {
+            var port = HostSet.IsOverSsh(host) ? RandomPort() : gateway.Port;
+            try
+            {
+                var result = await run(new RepositoryAccess((port, gateway.Port), local.Password, gateway.Token));
                 gateway.ThrowIfFailed();
                 return result;
             }
@@ -96,18 +83,16 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
                     && exception.Message.Contains(SshFailure.ForwardRefused, StringComparison.Ordinal)
                 )
             {
-                // The port may be in use. The script has not started, or gets no answer from the gateway.
-            }
-            catch (HostException exception) when (exception.Message == command.Late(host.Name).Message)
-            {
-                // That message has all arguments, including the commands of a hook.
-                throw new HostException(
-                    $"restic on {host.Name} did not end within {HumanText.Duration(timeout)}",
-                    "check the node's disk and the speed of the store; for a backup, volumes.timeout in dr.yaml sets this time, and the next one continues the copy"
-                );
+                // The port may be in use. The command has not started, or gets no answer from the gateway.
             }
         }
     }
+
+    public HostException Late(TimeSpan timeout) =>
+        new(
+            $"restic on {host.Name} did not end within {HumanText.Duration(timeout)}",
+            "check the node's disk and the speed of the store; for a backup, volumes.timeout in dr.yaml sets this time, and the next one continues the copy"
+        );
 
     private int RandomPort()
     {
@@ -115,4 +100,18 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
         random.Fill(bytes);
         return FirstPort + (BitConverter.ToUInt16(bytes) % Ports);
     }
+}
+
+/// <summary>What restic on a node needs to open the repository. It is not a record, because a record would print its secrets.</summary>
+internal sealed class RepositoryAccess((int There, int Here) forward, string password, string token)
+{
+    /// <inheritdoc cref="HostCommand.Forward"/>
+    public (int There, int Here) Forward => forward;
+
+    public string Url => ResticGateway.UrlOf(forward.There);
+
+    public string Password => password;
+
+    /// <summary>The password of the gateway.</summary>
+    public string Token => token;
 }

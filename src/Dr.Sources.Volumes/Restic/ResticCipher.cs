@@ -41,7 +41,8 @@ internal sealed class ResticCipher(JsonNode masterKey, IRandomSource random)
             return null;
         }
 
-        var (nonce, text) = (stored[..NonceSize], stored[NonceSize..^TagSize]);
+        var nonce = stored[..NonceSize];
+        var text = stored[NonceSize..^TagSize];
         return CryptographicOperations.FixedTimeEquals(TagOf(nonce, text), stored.AsSpan(^TagSize))
             ? Transform(nonce, text)
             : null;
@@ -56,7 +57,8 @@ internal sealed class ResticCipher(JsonNode masterKey, IRandomSource random)
 
     private byte[] TagOf(byte[] nonce, byte[] text)
     {
-        var (mac, tag) = (new Poly1305(AesUtilities.CreateEngine()), new byte[TagSize]);
+        var mac = new Poly1305(AesUtilities.CreateEngine());
+        var tag = new byte[TagSize];
         mac.Init(new ParametersWithIV(new KeyParameter(_macKey), nonce));
         mac.BlockUpdate(text);
         mac.DoFinal(tag);

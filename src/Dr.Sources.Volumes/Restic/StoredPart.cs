@@ -1,5 +1,7 @@
+using System.Text;
 using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Node.Protocol;
 
 namespace Dr.Sources.Volumes.Restic;
 
@@ -8,15 +10,6 @@ internal sealed record StoredPart(string Snapshot, long AddedBytes)
 {
     /// <summary>Of snapshots that must not be restored by themselves.</summary>
     public const string Tag = "dr-intermediate";
-
-    private const string Script = """
-        cd "$1" || exit 1; shift
-        while IFS= read -r name <&3 && [ -n "$name" ]; do printf '%s\n' "$name"; done >"$work/names"
-        lower
-        stock backup --json --no-scan --force --files-from-verbatim "$work/names" "$@"
-        """;
-
-    private static readonly TimeSpan s_cleanup = TimeSpan.FromSeconds(10);
 
     /// <param name="names">Entries of the directory, without line breaks. They are the root of the snapshot.</param>
     /// <exception cref="DrException">A file could not be read, or the node or the store failed.</exception>
@@ -28,13 +21,17 @@ internal sealed record StoredPart(string Snapshot, long AddedBytes)
         CancellationToken cancellationToken
     )
     {
+        string[] options = ["--force", "--files-from-verbatim=-", $"--host={node.Restic.Host.Name}", $"--tag={Tag}"];
+        var input = Encoding.UTF8.GetBytes(string.Concat(names.Select(name => $"{name}\n")));
         var result = await node.RunAsync(
             step,
-            Script,
-            [directory, $"--host={node.Restic.Host.Name}", $"--tag={Tag}", NodeBackup.Connections],
-            s_cleanup,
-            cancellationToken,
-            [.. names, ""]
+            TimeSpan.Zero,
+            async (session, stop) =>
+            {
+                await session.Node.RequestAsync(new LowerPriority(), stop);
+                return await session.BackUpAsync(directory, options, input, stop);
+            },
+            cancellationToken
         );
         return ResticOutput.IsComplete(result) && ResticOutput.Summary(result) is { } summary
             ? new StoredPart(summary.TextAt("snapshot_id")!, (long?)summary["data_added_packed"] ?? 0)

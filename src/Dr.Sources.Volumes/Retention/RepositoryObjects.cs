@@ -34,7 +34,8 @@ internal sealed class RepositoryObjects : ISharedObjects
         var objects = new List<SharedObject>();
         foreach (var earlier in first.Repositories)
         {
-            var (files, later) = (earlier.Files, second[earlier.Files.Repository]);
+            var files = earlier.Files;
+            var later = second[earlier.Files.Repository];
             var owner = RepositoryPath.OwnerOf(files.Repository);
             var hasNewIndex = later.Of(ResticFile.Index).Except(earlier.Of(ResticFile.Index)).Any();
             var packs = hasNewIndex

@@ -32,7 +32,7 @@ internal sealed class RepositoryPrune(VolumeTools tools, SourceStorage storage, 
         string[] repacking = isLocked ? ["--max-repack-size=0"] : [];
         var result = await restic.WriteAsync(
             rights,
-            ["prune", NodeBackup.Connections, .. repacking],
+            ["prune", BackupSession.Connections, .. repacking],
             cancellationToken
         );
         if (

@@ -54,7 +54,7 @@ public sealed class FileDatabaseTests(SharedApiServer servers) : IAsyncLifetime
             "4",
             await _app.RunAsync("find '/srv/data/sub dir' -type f ! -name '*-journal' -printf x | wc -c")
         );
-        Assert.Equal("restic", await _lab.ShellAsync("ls -A node"));
+        await _lab.ShellAsync(VolumeFixture.NodeHasOnlyPrograms);
     }
 
     [Fact]

@@ -79,7 +79,7 @@ public sealed class LostBackupTests(SharedApiServer servers) : IAsyncLifetime
 
         await InterruptAsync(UntilAsync("until ls node/.dr-copy-*/0; do sleep 0.01; done"), Signals.Kill);
 
-        await UntilAsync("[ \"$(ls -A node)\" = restic ]");
+        await UntilAsync(VolumeFixture.NodeHasOnlyPrograms);
         await app.RunAsync("rm /tmp/app.db.ready");
         await app.UntilAsync("test -e /tmp/app.db.ready");
     }

@@ -1,5 +1,9 @@
+using System.Text;
 using Dr.Errors;
+using Dr.Node.Protocol;
 using Dr.Sources.Volumes.Databases;
+using Dr.Sources.Volumes.Engines;
+using Dr.Sources.Volumes.Engines.PostgreSql;
 
 namespace Dr.Sources.Volumes.Tests.Databases;
 
@@ -30,29 +34,12 @@ public sealed class PureDatabaseTests
             new WalRange(0xFE * Segment, (0x101 * Segment) + 1, Segment).Select(s_wal.Except([s_wal[4]]))
         );
 
-    [Theory]
-    [InlineData(999, "", "--regid=998 --groups=5,6 --setuid=999")]
-    [InlineData(0, "", null)]
-    [InlineData(999, "0 900 200\n", " --setuid=99 --setgid=98")]
-    public void A_program_in_a_container_gets_the_user_of_its_server_unless_that_is_root(
-        int user,
-        string map,
-        string? options
-    )
-    {
-        var status = $"Uid:\t1\t{user}\t1\t1\nGid:\t2\t998\t2\t2\nGroups:\t5 6 \n";
-
-        var identity = ProcessIdentity.Of(status, map, map, isContainer: true);
-
-        Assert.Equal(options, identity is var (groups, setuid) ? $"{groups} {setuid}" : null);
-    }
-
     [Fact]
     public void In_a_point_without_a_list_databases_are_recognized_by_their_names() =>
         Assert.Equal(
             ["SQLite app.db", "MariaDB db", "PostgreSQL pg"],
-            FileScan
-                .OfNames([
+            BuiltInEngines
+                .Catalog.Guess([
                     ("app.db", 4096),
                     ("notes.db", 7),
                     ("disk.img", 4096),
@@ -60,14 +47,54 @@ public sealed class PureDatabaseTests
                     ("db/aria_log_control", 1),
                     ("pg/global/pg_control", 1),
                 ])
-                .Select(found => $"{found.Engine} {found.Path}")
+                .Select(found => $"{found.Engine.Name} {found.Path}")
         );
 
     [Theory]
-    [InlineData("unchanged", false)]
-    [InlineData("changed app.db-shm", false)]
-    [InlineData("changed app.db-wal", true)]
-    [InlineData("", true)]
-    public void A_database_counts_as_changed_unless_the_listings_show_that_it_is_not(string line, bool hasChanged) =>
-        Assert.Equal(hasChanged, FileScan.Parse([line]).HasChanged("SQLite", "app.db"));
+    [InlineData("MySQL 8.4.2", "ibdata1=", "#innodb_redo/#ib_redo9=\0\0MySQL 8.4.2\0")]
+    [InlineData(
+        "MariaDB 10.11.2",
+        "aria_log_control=",
+        "ibdata1=",
+        "ib_logfile0=MariaDB 10.6.9",
+        "mysql_upgrade_info=10.11.2-MariaDB"
+    )]
+    [InlineData("PostgreSQL 17", "global/pg_control=", "PG_VERSION=17\n", "base/1/PG_VERSION=3\n")]
+    [InlineData("PostgreSQL ", "global/pg_control=", "PG_VERSION=$(reboot)")]
+    [InlineData("", "pg_control=", "MANIFEST-1.txt=", "short=SQLite")]
+    public void The_first_bytes_of_some_files_show_the_engine_and_its_version(string expected, params string[] files)
+    {
+        var samples = files
+            .Select(file => file.Split('=', 2))
+            .Select(pair => new FileSample($"db/{pair[0]}", 512, Encoding.ASCII.GetBytes(pair[1])));
+
+        var found = BuiltInEngines.Catalog.Recognize(samples);
+
+        Assert.Equal(
+            expected,
+            string.Join(", ", found.Select(database => $"{database.Engine.Name} {database.Version}"))
+        );
+        Assert.All(found, database => Assert.Equal("db", database.Path));
+    }
+
+    [Fact]
+    public void The_names_that_points_store_for_the_engines_stay_the_same() =>
+        Assert.Superset(
+            new HashSet<string> { "PostgreSQL", "MySQL", "MariaDB", "SQLite", "MongoDB", "Redis", "bbolt", "RocksDB" },
+            BuiltInEngines.Catalog.All.Select(engine => engine.Name).ToHashSet()
+        );
+
+    [Theory]
+    [InlineData(new string[0], false)]
+    [InlineData(new[] { "app.db-shm", "app.db2", "" }, false)]
+    [InlineData(new[] { "app.db-wal" }, true)]
+    [InlineData(null, true)]
+    public void A_database_counts_as_changed_unless_the_listings_show_that_it_is_not(
+        string[]? changed,
+        bool hasChanged
+    ) =>
+        Assert.Equal(
+            hasChanged,
+            new FileScan([], changed).HasChanged(BuiltInEngines.Catalog.Named("SQLite"), "app.db")
+        );
 }

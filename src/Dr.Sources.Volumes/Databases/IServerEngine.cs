@@ -1,0 +1,66 @@
+using Dr.Errors;
+using Dr.Sources.Volumes.Editing;
+using Dr.Sources.Volumes.Format;
+
+namespace Dr.Sources.Volumes.Databases;
+
+/// <summary>The part of a <see cref="DatabaseEngine"/> that works with a running server.</summary>
+internal interface IServerEngine
+{
+    /// <summary>The file names of its server's program. The working directory of that process must be its data directory.</summary>
+    IReadOnlyList<string> Programs { get; }
+
+    /// <summary>Adds the server's other directories, its family, and what prevents its copy. It does not log in.</summary>
+    /// <param name="placeOf">Finds the volume of a path that the server has; null if it is on none that is backed up.</param>
+    /// <exception cref="DrException">The node does not answer, or the server has ended.</exception>
+    Task<DatabaseServer> DescribeAsync(
+        DatabaseServer server,
+        Func<string, VolumePlace?> placeOf,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Logs in, and checks what the copy needs. Changes nothing.</summary>
+    /// <exception cref="DrException">No login works, or the server cannot be copied while it runs.</exception>
+    Task<IServerLogin> LogInAsync(DatabaseServer server, CancellationToken cancellationToken);
+}
+
+internal interface IServerLogin
+{
+    /// <summary>Names the engine and its version, and says how it is copied.</summary>
+    string Method { get; }
+
+    /// <inheritdoc cref="SnapshotDatabase.Version"/>
+    string Version { get; }
+
+    /// <summary>As the server reports it.</summary>
+    DatabaseEngine Engine { get; }
+
+    /// <exception cref="DrException">The copy cannot start. Nothing is left behind.</exception>
+    Task<IServerCopy> StartAsync(SessionHost node, CancellationToken cancellationToken);
+}
+
+/// <summary>
+/// The copy of a server, from before restic reads its volumes until after that. Disposing it releases the server. After restic, each of
+/// its steps runs for all servers of a group before the next one begins.
+/// </summary>
+/// <remarks>If a step throws a <see cref="DrException"/>, the snapshots are unusable.</remarks>
+internal interface IServerCopy : IAsyncDisposable
+{
+    DatabaseServer Server { get; }
+
+    /// <summary>What restic leaves out when it reads the volumes.</summary>
+    IEnumerable<(string Volume, string Pattern)> Excluded { get; }
+
+    /// <summary>Replicas take each step first, so that none ends after its primary.</summary>
+    bool IsReplica => false;
+
+    /// <summary>Fixes the moment of the copy.</summary>
+    Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Adjusts that moment to those of the other servers of the group.</summary>
+    Task AlignAsync(IReadOnlyList<IServerCopy> group, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Completes the snapshots of its volumes.</summary>
+    /// <param name="editors">By volume.</param>
+    Task FinishAsync(IReadOnlyDictionary<string, SnapshotEditor> editors, CancellationToken cancellationToken);
+}

@@ -1,0 +1,143 @@
+using Dr.Errors;
+using Dr.Infrastructure.Hosts;
+using Dr.Node.Protocol;
+using Dr.Sources.Volumes.Databases;
+using Dr.Sources.Volumes.Editing;
+using Dr.Sources.Volumes.Restic;
+
+namespace Dr.Sources.Volumes.Engines.MySql;
+
+/// <summary>
+/// A physical backup of MariaDB or MySQL, which takes the place of the server's files in the snapshot. The engine's own tool writes it
+/// into a temporary directory in the container, because only that tool follows the redo log, and rereads torn pages.
+/// </summary>
+/// <param name="answer">What the script printed.</param>
+internal sealed class MySqlCopy(MySqlLogin login, StoredPart part, string folder, IReadOnlyList<string> answer)
+    : IServerCopy
+{
+    private const string Number = ".[0-9][0-9][0-9][0-9][0-9][0-9]";
+
+    private static readonly string s_copy = EmbeddedScript.Read(typeof(MySqlCopy), "hold-copy.sh");
+    private static readonly string s_withBackupTool = EmbeddedScript.Read(typeof(MySqlCopy), "copy-mariadb.sh");
+    private static readonly string s_withClone = EmbeddedScript.Read(typeof(MySqlCopy), "copy-mysql.sh");
+
+    // The backup has neither the binary logs nor Galera's cache.
+    private static readonly string[] s_notMeasured = [$"*{Number}", "galera.cache"];
+
+    // What the backup has itself, and the logs and positions that would not match it. A user's own files must not match.
+    private static readonly string[] s_ofBoth =
+    [
+        "ibdata[0-9]",
+        "ib_logfile[0-9]",
+        "ibtmp[0-9]",
+        "undo[0-9][0-9][0-9]",
+        "undo_[0-9][0-9][0-9]",
+        "*.ibu",
+        "*.ibd",
+        "*/*.ibd",
+        $"*relay-bin*{Number}",
+        "*relay-bin*.index",
+        "relay-log*.info",
+        "tc.log",
+        "galera.cache",
+    ];
+
+    private static readonly string[] s_ofMySql = ["#innodb_redo", "#innodb_temp", "#ib_*.dblwr", "#clone"];
+
+    private static readonly string[] s_ofMariaDb =
+    [
+        "aria_log.[0-9]*",
+        "ddl_recovery*.log",
+        "#rocksdb",
+        .. "frm par opt isl TRG TRN MAD MAI MYD MYI".Split(' ').Select(type => $"*/*.{type}"),
+    ];
+
+    public DatabaseServer Server => login.Server;
+
+    // Without global transaction ids, a replica's position is in files, and it would apply events twice or skip some.
+    public IEnumerable<(string Volume, string Pattern)> Excluded =>
+        s_ofBoth
+            .Concat(login.IsMariaDb ? s_ofMariaDb : s_ofMySql)
+            .Concat(answer.Contains("gtid") ? [] : ["master.info"])
+            .Select(Server.Data.Matching)
+            .Concat(login.Logs.SelectMany(log => Named(log, Number, $"{Number}.idx", ".state")))
+            .Concat(login.LogIndexes.SelectMany(index => Named(index, "")));
+
+    /// <summary>Makes the backup, stores it, and removes it from the container.</summary>
+    public static async Task<MySqlCopy> StartAsync(
+        MySqlLogin login,
+        SessionHost node,
+        CancellationToken cancellationToken
+    )
+    {
+        var script = MySqlLogin.Client + (login.IsMariaDb ? s_withBackupTool : s_withClone) + s_copy;
+        await using var session = await StartSessionAsync(login, node, script, cancellationToken);
+        var variables = $"{login.Variables} scratch={SshCommandLine.Quote(session.ScratchPath)}";
+        var answer = await session.ExchangeAsync(variables, cancellationToken);
+        var part = await session.StoreAsync([session.Scratch], cancellationToken);
+        return new MySqlCopy(login, part, $"{session.Scratch}/data", answer);
+    }
+
+    public async Task FinishAsync(
+        IReadOnlyDictionary<string, SnapshotEditor> editors,
+        CancellationToken cancellationToken
+    )
+    {
+        var editor = editors[Server.Data.Volume.Name];
+        var backup = await (await editor.OpenAsync(part, cancellationToken)).OpenAsync(folder, cancellationToken);
+        var data = await editor.OpenAsync(Server.Data.Path, cancellationToken);
+
+        // A database that was created after the backup has left an empty directory, which would block its name.
+        var lines = answer.Select(TreeName.KeyOf).ToHashSet();
+        var createdLater = data.Keys.Where(key => !lines.Contains($"had {key}"));
+        foreach (var key in createdLater)
+        {
+            if (await data.ChildAsync(key, cancellationToken) is { Keys: [] })
+            {
+                await data.RemoveKeyAsync(key, cancellationToken);
+            }
+        }
+
+        await data.MergeAsync(backup, cancellationToken);
+    }
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    // The logs may have a directory or a volume of their own.
+    private IEnumerable<(string Volume, string Pattern)> Named(string name, params IEnumerable<string> suffixes) =>
+        from place in Server.Parts.Values
+        from suffix in suffixes
+        select place.Matching(ResticPattern.Literal(name) + suffix);
+
+    /// <summary>Starts the session in the server's temporary directory, or else beside its data directory on the volume.</summary>
+    private static async Task<CopySession> StartSessionAsync(
+        MySqlLogin login,
+        SessionHost node,
+        string script,
+        CancellationToken cancellationToken
+    )
+    {
+        var server = login.Server;
+        var process = server.Process;
+        var size = await process.MeasureAsync(s_notMeasured, cancellationToken);
+        var program = process.Enter(script) with { IsExpendable = true };
+        var parent = Path.GetDirectoryName(process.Directory) ?? "/";
+        var isParentOnVolume =
+            server.Data.Path.Length > 0
+            && process.LocationOf(parent) == Path.GetDirectoryName(process.LocationOf(process.Directory));
+        try
+        {
+            var limit = (server.EphemeralLimit ?? long.MaxValue) / 2;
+            var temporary = new ReserveSpace(process.Key, login.TemporaryDirectory, size) { Limit = limit };
+            return await CopySession.StartAsync(node, temporary, program, cancellationToken);
+        }
+        catch (SourceUnavailableException) when (isParentOnVolume)
+        {
+            var beside = new ReserveSpace(process.Key, parent, size)
+            {
+                IsNodeDisk = server.Data.Volume.Path is not null,
+            };
+            return await CopySession.StartAsync(node, beside, program, cancellationToken);
+        }
+    }
+}

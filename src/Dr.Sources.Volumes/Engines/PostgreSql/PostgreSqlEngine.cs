@@ -1,0 +1,42 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Dr.Sources.Volumes.Databases;
+
+namespace Dr.Sources.Volumes.Engines.PostgreSql;
+
+/// <summary>PostgreSQL. A database is a data directory, with all the databases of its server.</summary>
+internal sealed partial class PostgreSqlEngine : DatabaseEngine
+{
+    public const string Control = "pg_control";
+    public const string VersionFile = "PG_VERSION";
+
+    public static PostgreSqlEngine Instance { get; } = new();
+
+    public override string Name => "PostgreSQL";
+
+    public override IReadOnlyList<string> MarkerNames => [Control, VersionFile];
+
+    public override IServerEngine Server { get; } = new PostgreSqlServer();
+
+    public override IEngineCheck Check { get; } = new PostgreSqlCheck();
+
+    public override IEnumerable<FoundDatabase> Recognize(FileSamples files) =>
+        from directory in files.DirectoriesWith(name => name == Control)
+        where Path.GetFileName(directory) == "global"
+        let data = FileSamples.DirectoryOf(directory)
+        select new FoundDatabase(this, data) { Version = VersionOf(files, data) };
+
+    // pg_upgrade renames the control file of the old directory.
+    public override bool HasRemains(string database, IReadOnlyList<string> files) =>
+        files.Any(file => FileScan.IsWithin(file, Path.Combine(database, "base/1")))
+        && !files.Contains(Path.Combine(database, $"global/{Control}.old"));
+
+    private static string? VersionOf(FileSamples files, string data)
+    {
+        var text = Encoding.ASCII.GetString(files.Find(Path.Combine(data, VersionFile))?.Head ?? []);
+        return text.Split('\n').LastOrDefault(Number().IsMatch);
+    }
+
+    [GeneratedRegex("^[0-9.]+$")]
+    private static partial Regex Number();
+}

@@ -1,0 +1,32 @@
+# shellcheck shell=sh
+# Precedes each script that restores one volume on its node. It takes these parameters, and leaves the others to that script:
+# $1: the directory of the volume
+# $2: the id of the run
+# $3: the marker, a file in Dr's directory that exists once the volume is in place
+# $4: the name of the volume's directory in the snapshot
+# $5: not empty if the kubelet has mounted the volume
+# Dr defines `first_file DIRECTORY` in front of it.
+# shellcheck disable=SC2034 # the scripts that follow use these variables
+path=$(readlink -m -- "$1") run=$2 marker=$3 name=$4 kubelet=$5
+shift 5
+
+if [ "$path" = / ]; then
+  echo 'the volume is the root directory' >&2
+  exit 1
+fi
+
+# The files are staged on the volume's own file system, so that putting them in place is a rename.
+# $stage holds the restored files in $new, and the markers `staged` and `cleared`. $old gets the files that were there before.
+if mountpoint -q "$path"; then
+  mounted=yes
+  stage="$path/.dr-restore-$run"
+  old="$path/.dr-before-$run"
+elif [ -z "$kubelet" ]; then
+  mounted=
+  stage="${path%/*}/.dr-restore-$run-${path##*/}"
+  old="$path.before-$run"
+else
+  echo 'the volume is no longer mounted' >&2
+  exit 1
+fi
+new="$stage/files/$name"
