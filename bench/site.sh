@@ -1,16 +1,19 @@
 #!/usr/bin/env bash
 # Runs the service through two nights of a site with 100 claims and restores them, against stock restic; see "A site" in bench/README.md.
-# Usage: bench/site.sh [--tenth]    one round; needs root and 6 GiB of memory. Nothing else should run meanwhile.
-#   --tenth  a tenth of the namespaces, claims and files
+# Usage: bench/site.sh [--tenth | --million]    one round; needs root and 6 GiB of memory. Nothing else should run meanwhile.
+#   --tenth    a tenth of the namespaces, claims and files
+#   --million  only the backup of one volume with a million files, in three rounds; see "A million files"
 # DR_PROGRAMS names a folder with both programs; without it the release is built.
 
 # shellcheck source=eng/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../eng/lib.sh"
 
+SCRIPT=nights.sh
 case "$*" in
   "") TENTHS=10 RESULTS="$DR_ROOT/bench/work/results/site" ;;
   --tenth) TENTHS=1 RESULTS="$DR_ROOT/bench/work/results/site-tenth" ;;
-  *) fail "the arguments are not valid" "use: bench/site.sh [--tenth]" ;;
+  --million) SCRIPT=large-volume.sh RESULTS="$DR_ROOT/bench/work/results/million" ;;
+  *) fail "the arguments are not valid" "use: bench/site.sh [--tenth | --million]" ;;
 esac
 is_root || fail "this benchmark creates namespaces and mounts" "run it as root"
 [[ $DR_ROOT/ != /mnt/* && $DR_CACHE/ != /mnt/* ]] || fail "this benchmark hides /mnt" "move the checkout and DR_CACHE out of /mnt"
@@ -31,4 +34,4 @@ rm -rf "$RESULTS"
 mkdir -p "$RESULTS"
 
 # The script is process 1, so its end kills every server.
-exec unshare --net --mount --pid --mount-proc --kill-child bash "$DR_ROOT/bench/site/nights.sh"
+exec unshare --net --mount --pid --mount-proc --kill-child bash "$DR_ROOT/bench/site/$SCRIPT"

@@ -39,4 +39,5 @@ def main(tenths):
         print(f"team-{number * 4 // 10:02}", claim, node, kind, sep="\t")
 
 
-main(int(sys.argv[1]))
+if __name__ == "__main__":
+    main(int(sys.argv[1]))

@@ -6,14 +6,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../../eng/lib.sh"
 # shellcheck source=bench/site/servers.sh
 source "$DR_ROOT/bench/site/servers.sh"
 
-[ $$ = 1 ] || fail "this script needs namespaces of its own" "run bench/site.sh"
-# Process 1 ignores a signal that it has no handler for.
-trap 'exit 130' INT TERM
-umask 077
-unset http_proxy https_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY all_proxy "${!AWS_@}" "${!XDG_@}" "${!RESTIC_@}"
-export HOME=/mnt/home TMPDIR=/mnt/tmp KUBECONFIG=/mnt/admin.conf DR_CONFIG=/mnt/dr.yaml LC_ALL=C.UTF-8
-export AWS_EC2_METADATA_DISABLED=true AWS_ACCESS_KEY_ID=benchmark AWS_SECRET_ACCESS_KEY=benchmark
-export PATH="$DR_PROGRAMS:$DR_CACHE/etcd/3.5.16:$DR_CACHE/kubernetes/1.34.3/bin:$DR_CACHE/s3/bin:$DR_CACHE/restic/bin:/usr/sbin:/usr/bin"
+enter_site
 API=http://127.0.0.1:8420/api/v1
 HINT="read the logs in $RESULTS"
 

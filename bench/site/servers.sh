@@ -1,5 +1,16 @@
 # shellcheck shell=bash
-# Sourced by nights.sh: the servers of the site. Node N is an sshd on 127.0.1.N that sees /mnt/nodes/N as /mnt/disk.
+# Sourced by nights.sh and large-volume.sh: the servers of the site. Node N is an sshd on 127.0.1.N that sees /mnt/nodes/N as /mnt/disk.
+
+enter_site() {
+  [ $$ = 1 ] || fail "this script needs namespaces of its own" "run bench/site.sh"
+  # Process 1 ignores a signal that it has no handler for.
+  trap 'exit 130' INT TERM
+  umask 077
+  unset http_proxy https_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY all_proxy "${!AWS_@}" "${!XDG_@}" "${!RESTIC_@}"
+  export HOME=/mnt/home TMPDIR=/mnt/tmp KUBECONFIG=/mnt/admin.conf DR_CONFIG=/mnt/dr.yaml LC_ALL=C.UTF-8
+  export AWS_EC2_METADATA_DISABLED=true AWS_ACCESS_KEY_ID=benchmark AWS_SECRET_ACCESS_KEY=benchmark
+  export PATH="$DR_PROGRAMS:$DR_CACHE/etcd/3.5.16:$DR_CACHE/kubernetes/1.34.3/bin:$DR_CACHE/s3/bin:$DR_CACHE/restic/bin:/usr/sbin:/usr/bin"
+}
 
 # spawn NAME COMMAND...
 spawn() { "${@:2}" >"$RESULTS/$1.log" 2>&1 </dev/null & }
