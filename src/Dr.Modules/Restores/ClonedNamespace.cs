@@ -52,8 +52,15 @@ public sealed record ClonedNamespace(string Original, string Name, IReadOnlyList
     public bool IsNamedIn(string text) =>
         HostPatterns().Any(host => Regex.IsMatch(text, host.Pattern, RegexOptions.IgnoreCase));
 
-    /// <summary>Whether a pod of the clone finds that host in the clone. The pods of a StatefulSet are named POD.SERVICE.</summary>
+    /// <summary>Whether a pod of the clone finds that host in the clone.</summary>
     public bool Contains(string host) =>
         (this with { Original = Name }).IsNamedIn(host)
-        || (host.Split('.') is { Length: <= 2 } labels && Services.Contains(labels[^1]));
+        || host.Split('.') switch
+        {
+            [var service] => Services.Contains(service),
+
+            // Two labels are SERVICE.NAMESPACE, unless the first names a pod of a StatefulSet.
+            [var pod, var service] => Services.Contains(service) && Regex.IsMatch(pod, "-[0-9]+$"),
+            _ => false,
+        };
 }

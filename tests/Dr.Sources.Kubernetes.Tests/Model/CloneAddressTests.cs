@@ -22,6 +22,14 @@ public sealed class CloneAddressTests
         );
 
     [Theory]
+    [InlineData("db", true)]
+    [InlineData("db-0.db", true)]
+    [InlineData("db.shop-2", true)]
+    [InlineData("postgres.db", false)]
+    public void A_namespace_with_the_name_of_a_Service_is_outside_the_clone(string host, bool isInside) =>
+        Assert.Equal(isInside, s_clone.Contains(host));
+
+    [Theory]
     [InlineData("URL", "postgres://a.b:p@s.s/x@db.example.com:6000/x", "db.example.com:6000 database")]
     [InlineData("URL", "jdbc:mysql://db.example.com/x?password=p@ss.word", "db.example.com database")]
     [InlineData("DSN", "app:pa.ss@tcp(10.1.2.3:4000)/x", "10.1.2.3:4000 database")]
