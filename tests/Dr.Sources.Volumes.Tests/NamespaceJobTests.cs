@@ -65,7 +65,7 @@ public sealed class NamespaceJobTests(SharedApiServer servers)
             );
             var alerts = service.Services.GetRequiredService<AlertDispatcher>();
             await alerts.TurnAsync(Cancellation);
-            Assert.Empty(alerts.Memory.Open.Keys);
+            Assert.Empty(alerts.Memory.Open.Values.Select(open => open.Alert));
             await service.StopAsync(Cancellation);
         }
 

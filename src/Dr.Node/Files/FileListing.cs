@@ -76,7 +76,7 @@ public sealed class FileListing
             _bytes += entry.Status.Size;
         }
 
-        // A file that has not changed need not be opened again to see that it is not a sample.
+        // A file that has not changed need not be opened again if it was not a sample.
         var unchanged = _comparison?.Compare(entry, stamp);
         var sample = unchanged is { IsSample: false } ? null : _sampler.Sample(entry);
         if (sample is not null)

@@ -97,7 +97,7 @@ internal sealed class VolumePass(BackupSession session, EngineCatalog engines, P
             .OwnDirectories.Concat(request.Excluded.Select(pattern => ResticPattern.Literal(path) + pattern))
             .Select(pattern => $"--exclude={pattern}");
 
-    /// <summary>Whether a restore has begun to move the old entries away. See <c>place-volume.sh</c>.</summary>
+    /// <summary>Whether a restore has started to move the old entries away. See <c>place-volume.sh</c>.</summary>
     private async Task<bool> IsHalfRestoredAsync(FilesListed listing, CancellationToken cancellationToken)
     {
         var skipped = listing.Skipped.ToHashSet();

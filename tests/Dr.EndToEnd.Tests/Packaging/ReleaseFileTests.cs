@@ -31,6 +31,29 @@ public sealed class ReleaseFileTests
         Assert.Equal(version.Replace('-', '~'), await RunAsync("dpkg-deb", "--field", BuiltRelease.Deb, "Version"));
     }
 
+    [Theory]
+    [InlineData("tar -xOf dr-linux-x64.tar.gz --wildcards")]
+    [InlineData("dpkg-deb --fsys-tarfile dr-linux-x64.deb | tar -xO --wildcards")]
+    [InlineData("unzip -p dr-service.*.nupkg")]
+    [InlineData("unzip -p dr-restore.*.nupkg")]
+    public async Task Every_package_has_the_node_program_for_both_CPUs_and_its_notice(string extract)
+    {
+        await BuiltRelease.BuildAsync(Cancellation);
+        using var folder = TestFolder.Create("package");
+
+        await RunAsync("sh", "-c", $"{extract} '*/Dr.Modules.dll' >{folder.File("modules")}");
+
+        var assembly = await File.ReadAllBytesAsync(folder.File("modules"), Cancellation);
+        foreach (var cpu in (string[])["x86_64", "aarch64"])
+        {
+            var program = await File.ReadAllBytesAsync($"{Lab.Root}/artifacts/node/dr-node-{cpu}", Cancellation);
+            Assert.True(assembly.AsSpan().IndexOf(program) >= 0, $"the package lacks dr-node for {cpu}");
+        }
+
+        var notice = await RunAsync("sh", "-c", $"{extract} '*dr-node/NOTICE.txt'");
+        Assert.Contains("GNU C Library", notice, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Lintian_finds_no_error_and_no_warning_in_the_Debian_package()
     {

@@ -57,14 +57,14 @@ internal sealed partial class MySqlCheck(MySqlEngine engine) : IEngineCheck
         // A server says so if it needs an option that its files do not show.
         string[] options = [];
         var (server, client) = await ServeAsync(database, options, cancellationToken);
-        if (HasSaid(server, "Different lower_case_table_names"))
+        if (HasPrinted(server, "Different lower_case_table_names"))
         {
             options = ["--lower-case-table-names=1"];
             (server, client) = await ServeAsync(database, options, cancellationToken);
         }
 
         // Without its binary log, it cannot decide on prepared transactions. It ends after it has rolled them back.
-        if (HasSaid(server, HeuristicRecovery))
+        if (HasPrinted(server, HeuristicRecovery))
         {
             await ServeAsync(database, [.. options, $"{HeuristicRecovery}=ROLLBACK"], cancellationToken);
             (server, client) = await ServeAsync(database, options, cancellationToken);
@@ -75,7 +75,7 @@ internal sealed partial class MySqlCheck(MySqlEngine engine) : IEngineCheck
             : Evaluate(client!);
     }
 
-    private static bool HasSaid(HostResult? server, string message) =>
+    private static bool HasPrinted(HostResult? server, string message) =>
         server?.Error.Contains(message, StringComparison.Ordinal) == true;
 
     private static Task<(HostResult? Server, HostResult? Client)> ServeAsync(
