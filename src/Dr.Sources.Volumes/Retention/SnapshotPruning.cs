@@ -209,6 +209,12 @@ internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage, 
     // A lost pack keeps every point from expiring, so it is reported although restic has nothing to do.
     private async Task RequireCompleteAsync(ResticListing listing, CancellationToken cancellationToken)
     {
+        // A repository has no index until its first backup has stored data.
+        if (!listing.Of(ResticFile.Snapshots).Any())
+        {
+            return;
+        }
+
         if (await objects.FindLossAsync(listing.Files, listing.Sizes, cancellationToken) is { } loss)
         {
             var damage = ResticCheck.Damaged(listing.Files, loss);
