@@ -17,8 +17,7 @@ internal static class Program
             case [NodeCommands.Version]:
                 return 0;
             case [NodeCommands.Serve, var seconds]:
-                new Supervisor(TimeSpan.FromSeconds(long.Parse(seconds))).Run();
-                return 0;
+                return new Supervisor(TimeSpan.FromSeconds(long.Parse(seconds))).Run();
             case [ThawGuard.Command, var milliseconds, .. var groups]:
                 return ThawGuard.Run(TimeSpan.FromMilliseconds(long.Parse(milliseconds)), groups);
             default:

@@ -48,7 +48,10 @@ public sealed class FreezeTests : IAsyncLifetime
 
         await _node.UntilAsync($"! {IsFrozen}");
 
-        await FailureOfAsync(session.RequestAsync(new ThawContainers(), Cancellation));
+        Assert.Equal(
+            FailureKind.Thawed,
+            await FailureOfAsync(session.RequestAsync(new ThawContainers(), Cancellation))
+        );
     }
 
     [Fact]

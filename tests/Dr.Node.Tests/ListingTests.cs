@@ -153,6 +153,34 @@ public sealed class ListingTests : IAsyncLifetime
         Assert.Equal(FailureKind.NotMounted, await FailureOfAsync(again));
     }
 
+    [Theory]
+    [InlineData("true", "mv volume old; mkdir volume", true)]
+    [InlineData("true", "mount --bind outside volume", true)]
+    [InlineData("mount --bind outside volume", "umount -l volume", true)]
+    [InlineData("mkdir volume/disk; mount --bind outside volume/disk", "umount -l volume/disk", false)]
+    public async Task A_directory_of_the_node_that_loses_its_place_or_a_disk_is_noticed(
+        string setUp,
+        string change,
+        bool isOther
+    )
+    {
+        await _node.ShellAsync(setUp);
+        await using var session = _node.Program.Start(new SessionOptions());
+        var request = new OpenVolume(_node.PathOf("volume"), IsMount: false);
+        var opened = await session.RequestAsync(request, Cancellation);
+
+        await _node.ShellAsync(change);
+
+        Assert.Equal(
+            FailureKind.NotMounted,
+            await FailureOfAsync(session.RequestAsync(new CloseVolume(), Cancellation))
+        );
+        var again = await Record.ExceptionAsync(() =>
+            session.RequestAsync(request with { Identity = opened.Identity }, Cancellation)
+        );
+        Assert.Equal(isOther, again is NodeException { Kind: FailureKind.NotMounted });
+    }
+
     [Fact]
     public async Task A_link_to_the_root_directory_is_not_a_volume()
     {

@@ -7,12 +7,13 @@ namespace Dr.Sources.Volumes.Tests;
 [Slow]
 public sealed class DockerHookTests(SharedApiServer servers) : IAsyncLifetime
 {
+    private readonly WatchedRestic _restic = new();
     private VolumeFixture _lab = null!;
     private NamedContainer _container = null!;
 
     public async ValueTask InitializeAsync()
     {
-        _lab = await VolumeFixture.StartAsync(servers);
+        _lab = await VolumeFixture.StartAsync(servers, _restic.Folder);
         await _lab.AddAsync("data");
         await _lab.UseAsync("data");
         _container = await NamedContainer.CreateAsync(
@@ -53,6 +54,20 @@ public sealed class DockerHookTests(SharedApiServer servers) : IAsyncLifetime
         await _lab.ShellAsync("test -e data/resumed");
     }
 
+    [Theory]
+    [InlineData("TERM", false)]
+    [InlineData("KILL", true)]
+    public async Task A_copy_that_ends_early_is_critical_unless_the_second_command_ran(string signal, bool isCritical)
+    {
+        Hook("before: [touch, /volume/paused], after: [rm, /volume/paused]");
+        _restic.BeforeBackup($"kill -{signal} $PPID; exit 1");
+
+        var run = await _lab.RunAsync(isCritical ? 3 : 1, "dr-service backup production --json");
+
+        Assert.Equal(isCritical, run.Out.Contains("volumes.hook-failed", StringComparison.Ordinal));
+        Assert.Equal(isCritical, File.Exists(_lab.PathOf("data/paused")));
+    }
+
     [Fact]
     public async Task A_container_that_has_stopped_fails_both_commands()
     {
@@ -72,6 +87,7 @@ public sealed class DockerHookTests(SharedApiServer servers) : IAsyncLifetime
     {
         await _container.DisposeAsync();
         _lab.Dispose();
+        _restic.Dispose();
     }
 
     private void Hook(string members) => _lab.Configure($"hooks: [{{claim: data, {members}}}]");

@@ -37,7 +37,7 @@ internal sealed class VolumeFixture : IDisposable
                 BeforeCopy();
                 return Down.Contains(name) || HostKeys.ContainsKey(name)
                     ? new SshHost(name, access with { HostKey = HostKeys.GetValueOrDefault(name) }, TimeProvider.System)
-                    : new LocalHost(name, TimeProvider.System);
+                    : new WatchedHost(new LocalHost(name, TimeProvider.System), () => BeforeCommand());
             },
         };
         Programs = new ProgramFixture("volumes")
@@ -90,6 +90,9 @@ internal sealed class VolumeFixture : IDisposable
 
     /// <summary>Called when a backup has opened the repository, and logs in to a node.</summary>
     public Action BeforeCopy { get; set; } = () => { };
+
+    /// <summary>Called before each command on a node that is this machine.</summary>
+    public Func<Task> BeforeCommand { get; set; } = () => Task.CompletedTask;
 
     /// <summary>The folder of the restic repository.</summary>
     public string Stored => PathOf($"store/dr/production/{Repository}");

@@ -2,7 +2,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Volumes.Tests;
 
-/// <summary>Stock restic behind a script that logs each run, and that hangs in the backup of a claim on request.</summary>
+/// <summary>Stock restic behind a script that logs each run, and that hangs or runs a script in a backup on request.</summary>
 internal sealed class WatchedRestic : IDisposable
 {
     private readonly TestFolder _folder = TestFolder.Create("restic");
@@ -17,6 +17,9 @@ internal sealed class WatchedRestic : IDisposable
             for word; do
               case $word in --tag=*) while [ -e "{{Folder}}/hang-${word##*/}" ]; do sleep 0.2; done ;; esac
             done
+            if [ -e {{Folder}}/before ]; then
+              case "$*" in *' backup '*) mv {{Folder}}/before {{Folder}}/ran; . {{Folder}}/ran ;; esac
+            fi
             RESTIC_PACK_SIZE=4 exec {{StockTools.Restic}} "$@"
 
             """
@@ -33,6 +36,9 @@ internal sealed class WatchedRestic : IDisposable
         ];
 
     public void Hang(string claim) => File.WriteAllText(_folder.File($"hang-{claim}"), "");
+
+    /// <summary>The next backup runs a script first. It has restic's arguments, and is a child of dr-node.</summary>
+    public void BeforeBackup(string script) => File.WriteAllText(_folder.File("before"), script);
 
     public void Release(string claim) => File.Delete(_folder.File($"hang-{claim}"));
 

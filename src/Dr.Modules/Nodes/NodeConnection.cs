@@ -36,6 +36,9 @@ internal sealed class NodeConnection : IAsyncDisposable
         _beating = BeatAsync();
     }
 
+    /// <summary>Null unless the process has ended, and Dr has received its exit code.</summary>
+    public int? ExitCode { get; private set; }
+
     /// <summary>If the process has ended, the next <see cref="ReceiveAsync"/> reports that.</summary>
     public async Task SendAsync(Frame frame, CancellationToken cancellationToken)
     {
@@ -119,7 +122,9 @@ internal sealed class NodeConnection : IAsyncDisposable
         };
         try
         {
-            return await program.Host.RunAsync(command, _abandoned.Token);
+            var result = await program.Host.RunAsync(command, _abandoned.Token);
+            ExitCode = result.ExitCode;
+            return result;
         }
         finally
         {

@@ -33,6 +33,9 @@ public sealed class NodeSession : IAsyncDisposable
         _host = program.Host.Name;
     }
 
+    /// <summary>After it was disposed: whether the node has confirmed its end, and the success of a deferred hook.</summary>
+    public bool HasEndedCleanly => _connection.ExitCode == 0;
+
     private string Errors => Encoding.UTF8.GetString(_errors.WrittenSpan);
 
     public Task<TReply> RequestAsync<TReply>(NodeRequest<TReply> request, CancellationToken cancellationToken)

@@ -6,14 +6,16 @@ namespace Dr.Node.Files;
 /// <summary>The open root of a volume, and its last baseline.</summary>
 internal sealed class Volume : IDisposable
 {
-    private readonly int? _mountId;
+    private readonly List<int> _mountIds;
     private Baseline? _baseline;
 
-    private Volume(OpenDirectory root, string path, int? mountId)
+    /// <param name="mountIds">The mounts that must remain.</param>
+    private Volume(OpenDirectory root, string path, List<int> mountIds)
     {
         Root = root;
         Path = path;
-        _mountId = mountId;
+        Identity = IdentityOf(root);
+        _mountIds = mountIds;
     }
 
     public OpenDirectory Root { get; }
@@ -21,8 +23,20 @@ internal sealed class Volume : IDisposable
     /// <summary>Without links.</summary>
     public string Path { get; }
 
-    public static Volume Open(OpenVolume request) =>
-        request.IsMount ? OpenMount(request.Path) : OpenNodeDirectory(request.Path);
+    /// <inheritdoc cref="VolumeOpened.Identity"/>
+    public string Identity { get; }
+
+    public static Volume Open(OpenVolume request)
+    {
+        var volume = request.IsMount ? OpenMount(request.Path) : OpenNodeDirectory(request.Path);
+        if (request.Identity is not null && request.Identity != volume.Identity)
+        {
+            volume.Dispose();
+            throw NotMounted(request.Path);
+        }
+
+        return volume;
+    }
 
     /// <param name="workDirectory">Holds the baseline; null if the session has none.</param>
     public FilesListed List(
@@ -57,10 +71,14 @@ internal sealed class Volume : IDisposable
         return new FilesFound(sizes);
     }
 
-    /// <summary>A lazy unmount succeeds while the volume is open. restic would then have read the empty directory below the mount.</summary>
-    public void RequireMounted()
+    /// <summary>
+    /// The listings read the open root, and restic reads its path. A lazy unmount or a rename succeeds while the root is open, and restic
+    /// would then have read another directory.
+    /// </summary>
+    public void RequireInPlace()
     {
-        if (_mountId is not null && MountIdAt(Path) != _mountId)
+        var mounted = MountTable.Read("self").Select(mount => mount.Id);
+        if (_mountIds.Except(mounted).Any() || FindIdentityAt(Path) != Identity)
         {
             throw NotMounted(Path);
         }
@@ -81,7 +99,11 @@ internal sealed class Volume : IDisposable
             throw new RequestFailedException(FailureKind.NotFound, $"{path} is the root directory");
         }
 
-        return new Volume(root, root.RealPath, null);
+        var real = root.RealPath;
+        var inside = MountTable
+            .Read("self")
+            .Where(mount => mount.Point.StartsWith($"{real}/", StringComparison.Ordinal));
+        return new Volume(root, real, [.. inside.Select(mount => mount.Id)]);
     }
 
     private static Volume OpenMount(string path)
@@ -94,14 +116,33 @@ internal sealed class Volume : IDisposable
             throw NotMounted(path);
         }
 
-        return new Volume(root, path, mountId);
+        return new Volume(root, path, [mountId]);
+    }
+
+    private static string IdentityOf(OpenDirectory directory)
+    {
+        var status = FileStatus.Of(directory.Handle);
+        return $"{status.Device}:{status.Inode}";
+    }
+
+    private static string? FindIdentityAt(string path)
+    {
+        try
+        {
+            using var directory = OpenDirectory.Open(path);
+            return IdentityOf(directory);
+        }
+        catch (RequestFailedException)
+        {
+            return null;
+        }
     }
 
     // Of several mounts at one path, the last hides the others.
     private static int? MountIdAt(string path) => MountTable.Read("self").FindLast(mount => mount.Point == path)?.Id;
 
     private static RequestFailedException NotMounted(string path) =>
-        new(FailureKind.NotMounted, $"{path} is not mounted");
+        new(FailureKind.NotMounted, $"{path} is not mounted, or is another directory now");
 
     private static Baseline? TryCreateBaseline(string? workDirectory)
     {

@@ -46,13 +46,16 @@ internal sealed class ContainerFreeze : IDisposable
             group.Freeze();
         }
 
-        while (!_groups.TrueForAll(group => group.IsFrozen))
+        while (!_guard.HasExited && !_groups.TrueForAll(group => group.IsFrozen))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (_guard.WaitForExit(s_interval))
-            {
-                throw new RequestFailedException(FailureKind.Other, "the containers did not freeze within the pause");
-            }
+            _guard.WaitForExit(s_interval);
+        }
+
+        // Without the guard, the freeze would have no time limit.
+        if (_guard.HasExited)
+        {
+            throw new RequestFailedException(FailureKind.Thawed, "the containers did not freeze within the pause");
         }
     }
 

@@ -13,7 +13,7 @@ internal sealed class RunningProgram : IDisposable
 
     private const int BufferSize = 64 << 10;
 
-    // Between SIGTERM and SIGKILL, and after SIGKILL. A process on a mount that hangs may not end at all.
+    // After SIGKILL. A process on a mount that hangs may not end at all.
     private static readonly TimeSpan s_dying = TimeSpan.FromSeconds(5);
 
     private readonly ProgramLaunch _launch;
@@ -32,6 +32,9 @@ internal sealed class RunningProgram : IDisposable
     }
 
     public int Id => _process.Id;
+
+    /// <summary>Null while it runs.</summary>
+    public int? ExitCode { get; private set; }
 
     public void Write(ReadOnlyMemory<byte> bytes) => _input.Add(bytes);
 
@@ -69,7 +72,7 @@ internal sealed class RunningProgram : IDisposable
         var outputKind = _launch.DropsOutput ? (FrameKind?)null : FrameKind.Bytes;
         var output = Background.Start(() => Forward(_process.StandardOutput.BaseStream, outputKind));
         var errors = Background.Start(() => Forward(_process.StandardError.BaseStream, FrameKind.ErrorBytes));
-        var exitCode = WaitForExit();
+        ExitCode = WaitForExit();
         if (_launch.HasOwnGroup)
         {
             Kill();
@@ -81,7 +84,7 @@ internal sealed class RunningProgram : IDisposable
         var limit = _launch.DropsOutput ? s_dying : Timeout.InfiniteTimeSpan;
         output.Join(limit);
         errors.Join(limit);
-        _send(Frame.Of(new ProgramEnded(exitCode)));
+        _send(Frame.Of(new ProgramEnded(ExitCode.Value)));
     }
 
     private int WaitForExit()
@@ -91,13 +94,9 @@ internal sealed class RunningProgram : IDisposable
             return _process.ExitCode;
         }
 
-        // ctr passes this signal on to the command in the container.
+        // ctr passes this signal on to the command in the container, and ends with that. If ctr were killed, the next hook could overtake it.
         _ = Libc.Signal(_process.Id, Libc.Terminate);
-        if (!_process.WaitForExit(s_dying))
-        {
-            Kill();
-        }
-
+        _process.WaitForExit();
         return TimedOut;
     }
 

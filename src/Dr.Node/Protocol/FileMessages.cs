@@ -4,12 +4,17 @@ namespace Dr.Node.Protocol;
 
 /// <summary>Opens the directory that the session's other requests call the volume. While it is open, it cannot be unmounted.</summary>
 /// <param name="IsMount">It must be a mount point. Otherwise its path may have links.</param>
-public sealed record OpenVolume(string Path, bool IsMount) : NodeRequest<VolumeOpened>;
+public sealed record OpenVolume(string Path, bool IsMount) : NodeRequest<VolumeOpened>
+{
+    /// <summary>From an earlier <see cref="VolumeOpened"/>; null for any. Another directory fails with <see cref="FailureKind.NotMounted"/>.</summary>
+    public string? Identity { get; init; }
+}
 
 /// <param name="Path">Without links.</param>
-public sealed record VolumeOpened(string Path) : NodeMessage;
+/// <param name="Identity">The device and the inode of its root.</param>
+public sealed record VolumeOpened(string Path, string Identity) : NodeMessage;
 
-/// <summary>Fails with <see cref="FailureKind.NotMounted"/> if the volume was a mount point, and is no longer that mount.</summary>
+/// <summary>Fails with <see cref="FailureKind.NotMounted"/> if its path no longer leads to the volume, or a mount inside it is gone.</summary>
 public sealed record CloseVolume : NodeRequest<Done>;
 
 /// <summary>Lists the volume, and sends a <see cref="ListingProgress"/> from time to time. It follows no link.</summary>

@@ -7,5 +7,6 @@ public static class NodeCommands
     public const string Version = "version";
 
     /// <summary>Runs a session. The second argument is the number of seconds without a heartbeat after which it ends.</summary>
+    /// <remarks>It exits with 0 unless a <see cref="DeferHook"/> has not succeeded.</remarks>
     public const string Serve = "serve";
 }

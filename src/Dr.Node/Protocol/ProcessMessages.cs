@@ -62,7 +62,7 @@ public sealed record RunProgram(IReadOnlyList<string> Arguments) : NodeRequest<P
 
 /// <summary>A command that the container runtime runs in a container. Its standard output is dropped.</summary>
 /// <param name="Container">As in the status of a pod: <c>RUNTIME://ID</c>.</param>
-/// <param name="Timeout">After this time it is ended, with the exit code 124. The end of the session does not shorten it.</param>
+/// <param name="Timeout">After this time it gets SIGTERM, and its exit code is 124. The end of the session does not shorten it.</param>
 public sealed record Hook(string Container, IReadOnlyList<string> Arguments, TimeSpan Timeout);
 
 public sealed record RunHook(Hook Hook) : NodeRequest<ProgramEnded>;

@@ -39,7 +39,7 @@ public sealed record SpaceReserved(string Directory, string Scratch) : NodeMessa
 /// <param name="Ids">Without the name of the runtime.</param>
 public sealed record FreezeContainers(IReadOnlyList<string> Ids, TimeSpan Limit) : NodeRequest<Done>;
 
-/// <summary>Fails if they were thawed earlier.</summary>
+/// <summary>Fails with <see cref="FailureKind.Thawed"/> if they were thawed earlier.</summary>
 public sealed record ThawContainers : NodeRequest<Done>;
 
 public sealed record Done : NodeMessage;
@@ -57,6 +57,9 @@ public enum FailureKind
     NoSpace,
     Locked,
     ProcessEnded,
+
+    /// <summary>The time limit of a freeze is over.</summary>
+    Thawed,
 
     /// <summary>A program would run in a container with the privileges of the node's root.</summary>
     RootInContainer,

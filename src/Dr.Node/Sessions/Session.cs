@@ -20,8 +20,13 @@ internal sealed class Session(Action<Frame> send, Action<Failure> end, Cancellat
     private ContainerFreeze? _freeze;
     private Volume? _volume;
     private Hook? _deferredHook;
+    private bool _hasDeferredHook;
+    private RunningProgram? _deferredProgram;
     private SpaceReservation? _space;
     private string? _workDirectory;
+
+    /// <summary>After its end: whether it had a deferred hook that has not succeeded.</summary>
+    public bool HasFailedHook => _hasDeferredHook && _deferredProgram?.ExitCode != 0;
 
     private Volume Volume => _volume ?? throw new InvalidOperationException("the session has no open volume");
 
@@ -59,8 +64,8 @@ internal sealed class Session(Action<Frame> send, Action<Failure> end, Cancellat
             MeasureDirectory request => ProcessTable.Measure(request, cancellationToken),
             RunProgram request => Start(request),
             RunHook request => Start(request.Hook),
-            DeferHook request => Do(() => _deferredHook = request.Hook),
-            RunDeferredHook => Start(TakeDeferredHook() ?? throw new InvalidOperationException("no hook is deferred")),
+            DeferHook request => Do(() => Defer(request.Hook)),
+            RunDeferredHook => StartDeferredHook(),
             _ => throw new InvalidOperationException($"{message.GetType().Name} is not a request"),
         };
 
@@ -74,7 +79,7 @@ internal sealed class Session(Action<Frame> send, Action<Failure> end, Cancellat
             () => _freeze?.Dispose(),
             () => _program?.Dispose(),
             () => _volume?.Dispose(),
-            RunDeferredHookToEnd,
+            FinishDeferredHook,
             RemoveWorkDirectory,
             () => _space?.Dispose(),
         ];
@@ -136,21 +141,21 @@ internal sealed class Session(Action<Frame> send, Action<Failure> end, Cancellat
         _freeze = null;
         if (!wasFrozen)
         {
-            throw new RequestFailedException(FailureKind.Other, "the containers were thawed earlier");
+            throw new RequestFailedException(FailureKind.Thawed, "the containers were thawed earlier");
         }
     }
 
     private VolumeOpened Open(OpenVolume request)
     {
         _volume = Volume.Open(request);
-        return new VolumeOpened(_volume.Path);
+        return new VolumeOpened(_volume.Path, _volume.Identity);
     }
 
     private void Close()
     {
         using var volume = Volume;
         _volume = null;
-        volume.RequireMounted();
+        volume.RequireInPlace();
     }
 
     private SqliteCopied Copy(CopySqlite request)
@@ -197,13 +202,27 @@ internal sealed class Session(Action<Frame> send, Action<Failure> end, Cancellat
         return null;
     }
 
-    private Hook? TakeDeferredHook() => Interlocked.Exchange(ref _deferredHook, null);
-
-    private void RunDeferredHookToEnd()
+    private void Defer(Hook hook)
     {
-        if (TakeDeferredHook() is { } hook)
+        _deferredHook = hook;
+        _hasDeferredHook = true;
+    }
+
+    /// <summary>Does nothing if it has been started already. The end of the session may call this at the same time as a request.</summary>
+    private NodeMessage? StartDeferredHook()
+    {
+        if (Interlocked.Exchange(ref _deferredHook, null) is { } hook)
         {
-            new RunningProgram(ProgramLaunch.Of(hook), send).Dispose();
+            _deferredProgram = new RunningProgram(ProgramLaunch.Of(hook), send);
+            _deferredProgram.CloseInput();
         }
+
+        return null;
+    }
+
+    private void FinishDeferredHook()
+    {
+        StartDeferredHook();
+        _deferredProgram?.Dispose();
     }
 }

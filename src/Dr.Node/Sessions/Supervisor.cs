@@ -24,7 +24,8 @@ internal sealed class Supervisor(TimeSpan silence)
     private readonly TaskCompletionSource<Failure?> _ended = new();
     private long _lastReceived = Stopwatch.GetTimestamp();
 
-    public void Run()
+    /// <returns>The exit code, see <see cref="NodeCommands.Serve"/>.</returns>
+    public int Run()
     {
         using var signals = new EndSignals(() => End(new Failure(FailureKind.Other, "dr-node was ended by a signal")));
         using var stop = new CancellationTokenSource();
@@ -41,6 +42,8 @@ internal sealed class Supervisor(TimeSpan silence)
         {
             Background.Start(() => Write(Frame.Of(failure))).Join(s_lastStep);
         }
+
+        return session.HasFailedHook ? 1 : 0;
     }
 
     private Failure? WaitForEnd()

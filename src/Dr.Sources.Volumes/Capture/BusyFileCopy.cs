@@ -1,5 +1,4 @@
 using Dr.Errors;
-using Dr.Node.Protocol;
 using Dr.Sources.Volumes.Databases;
 
 namespace Dr.Sources.Volumes.Capture;
@@ -40,15 +39,24 @@ internal static class BusyFileCopy
         var snapshot = result.Fresh!;
         var node = await nodes.OnAsync(snapshot.Node);
         var editor = await nodes.EditAsync(snapshot);
-        var volume = new OpenVolume(result.Mount?.Point ?? snapshot.SnapshotPath, IsMount: result.Mount is not null);
-        var copied = await method.RunAsync(node.Node, volume, busy, editor, cancellationToken);
-        var present = result.Scan.Databases.Where(found => !copied.Absent.Contains(found.Path));
-        return WithFailures(result, copied.Failures) with
+        var copied = await method.RunAsync(node.Node, result.SameVolume!, busy, editor, cancellationToken);
+        result = WithFailures(result, copied.Failures) with { Fresh = await editor.SaveAsync(cancellationToken) };
+
+        // A database that the snapshot lacks is new, and is left to the next backup. If another one has vanished, it may be that one.
+        if (result.Scan.Vanished.Any(found => found.Engine.FileCopy == method))
         {
-            Fresh = await editor.SaveAsync(cancellationToken),
-            Scan = result.Scan with { Databases = [.. present] },
-        };
+            return WithFailures(result, copied.Absent.ToDictionary(path => path, _ => Moved()));
+        }
+
+        var present = result.Scan.Databases.Where(found => !copied.Absent.Contains(found.Path));
+        return result with { Scan = result.Scan with { Databases = [.. present] } };
     }
+
+    private static DrException Moved() =>
+        new SourceUnavailableException(
+            "it seems to have been moved during the backup, and is not in the snapshot",
+            "run the backup again"
+        );
 
     private static CopyResult WithFailures(CopyResult result, IReadOnlyDictionary<string, DrException> failures) =>
         result with

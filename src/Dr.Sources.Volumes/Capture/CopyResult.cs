@@ -2,6 +2,7 @@ using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
+using Dr.Node.Protocol;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Format;
@@ -17,6 +18,9 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
 
     /// <summary>For a volume that is not a directory of the node: a pod that uses it, and where it is mounted for that pod.</summary>
     public (ClusterPod Pod, string Point)? Mount { get; init; }
+
+    /// <summary>Opens the directory that was copied again, and fails if its path leads to another one now. Null if it was not opened.</summary>
+    public OpenVolume? SameVolume { get; init; }
 
     public FileScan Scan { get; init; } = FileScan.None;
 

@@ -12,7 +12,10 @@ namespace Dr.Sources.Volumes.Capture;
 /// <summary>What a <see cref="VolumePass"/> has observed, and what that means. Pure.</summary>
 internal sealed record PassResult
 {
-    /// <summary>Why the volume could not be opened, or was no longer mounted at the end; otherwise null.</summary>
+    /// <inheritdoc cref="CopyResult.SameVolume"/>
+    public OpenVolume? Volume { get; init; }
+
+    /// <summary>Why the volume could not be opened, or was no longer in its place at the end; otherwise null.</summary>
     public NodeException? VolumeFailure { get; init; }
 
     /// <inheritdoc cref="VolumeSnapshot.SnapshotPath"/>
@@ -108,8 +111,8 @@ internal sealed record PassResult
         failure.Kind switch
         {
             FailureKind.NotMounted => new(
-                $"it was unmounted on {wanted.Node} during the backup",
-                "run the backup again when its pod is running"
+                $"it was unmounted or replaced on {wanted.Node} during the backup",
+                "run the backup again when it is mounted, and its pod is running"
             ),
             FailureKind.NotFound when wanted.Volume.Path is not null => new(
                 $"{wanted.Volume.Path} on {wanted.Node} is missing, is not a directory, or is the root directory",

@@ -49,14 +49,14 @@ internal sealed partial class PodFreeze(NodeSession session, TimeSpan limit) : I
         }
     }
 
-    /// <exception cref="DrException">The node had thawed them already.</exception>
+    /// <exception cref="DrException">The node had thawed them already, or the session has ended.</exception>
     public async Task ThawAsync(CancellationToken cancellationToken)
     {
         try
         {
             await session.RequestAsync(new ThawContainers(), cancellationToken);
         }
-        catch (NodeException exception)
+        catch (NodeException exception) when (exception.Kind == FailureKind.Thawed)
         {
             throw new SourceUnavailableException(
                 $"the last pass took longer than the pause of {HumanText.Duration(limit)}",

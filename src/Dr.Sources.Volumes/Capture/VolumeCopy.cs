@@ -21,7 +21,9 @@ internal sealed class VolumeCopy(SessionHost node, EngineCatalog engines, Cluste
     /// <summary>Copies a volume again, and reads only the files that changed since that copy.</summary>
     public async Task<CopyResult> RepeatAsync(CopyResult first, CancellationToken cancellationToken)
     {
-        var last = await RunAsync(first.Wanted, first.Mount, first.Fresh!.Snapshot, isFrozen: true, cancellationToken);
+        var parent = first.Fresh!.Snapshot;
+        var request = RequestFor(first.Wanted, first.Mount, parent, isFrozen: true) with { Volume = first.SameVolume! };
+        var last = await RunAsync(first.Wanted, first.Mount, parent, request, cancellationToken);
         return last with
         {
             Fresh = last.Fresh is { } fresh
@@ -44,32 +46,50 @@ internal sealed class VolumeCopy(SessionHost node, EngineCatalog engines, Cluste
     {
         var earlier = wanted.Earlier;
         var isParent = earlier?.Repository == Repository && (mount is not null || earlier.Node == wanted.Node);
-        return RunAsync(wanted, mount, isParent ? earlier!.Snapshot : null, isFrozen: false, cancellationToken);
+        var parent = isParent ? earlier!.Snapshot : null;
+        return RunAsync(wanted, mount, parent, RequestFor(wanted, mount, parent, isFrozen: false), cancellationToken);
     }
 
     private async Task<CopyResult> RunAsync(
         WantedVolume wanted,
         (ClusterPod Pod, string Point)? mount,
         string? parent,
-        bool isFrozen,
+        PassRequest request,
         CancellationToken cancellationToken
     )
     {
         var startedAt = node.Clock.GetUtcNow();
-        var request = RequestFor(wanted, mount, parent, isFrozen);
         var directories = mount is null
             ? await NodeDirectories.ReadAsync(Host, [wanted.Volume.Path!], cancellationToken)
             : null;
-        var pass = await node.Backup.RunAsync(
-            $"volumes/{wanted.Volume.Name}",
-            request.HasHook ? 2 * wanted.Hook!.Timeout : TimeSpan.Zero,
-            (session, stop) => new VolumePass(session, engines, request).RunAsync(stop),
-            cancellationToken
-        );
+        VolumePass? started = null;
+        PassResult pass;
+        try
+        {
+            pass = await node.Backup.RunAsync(
+                $"volumes/{wanted.Volume.Name}",
+                request.HasHook ? 2 * wanted.Hook!.Timeout : TimeSpan.Zero,
+                (session, stop) =>
+                {
+                    started = new VolumePass(session, engines, request);
+                    return started.RunAsync(stop);
+                },
+                cancellationToken
+            );
+        }
+        catch (HostException exception) when (started is { MayLackSecondHook: true })
+        {
+            return new CopyResult(wanted, null, exception)
+            {
+                AfterFailure = "the copy ended early, and the node did not confirm that the command succeeded",
+            };
+        }
+
         var snapshot = SnapshotOf(wanted, pass, parent, startedAt, directories);
         return new CopyResult(wanted, snapshot, snapshot is { IsIncomplete: false } ? null : pass.ProblemOf(wanted))
         {
             Mount = mount,
+            SameVolume = pass.Volume,
             HasHook = request.HasHook,
             AfterFailure = pass.AfterFailure,
             Scan = pass.Scan,

@@ -11,6 +11,11 @@ namespace Dr.Sources.Volumes.Capture;
 /// <summary>One pass over a volume on its node: a listing, restic between the hooks, and a second listing that shows what changed.</summary>
 internal sealed class VolumePass(BackupSession session, EngineCatalog engines, PassRequest request)
 {
+    private bool _hasDeferredHook;
+
+    /// <summary>After a pass that has ended early: whether the application may still wait for its second hook.</summary>
+    public bool MayLackSecondHook => _hasDeferredHook && !Node.HasEndedCleanly;
+
     private NodeSession Node => session.Node;
 
     /// <exception cref="HostException">The session has ended.</exception>
@@ -21,21 +26,22 @@ internal sealed class VolumePass(BackupSession session, EngineCatalog engines, P
             await Node.RequestAsync(new LowerPriority(), cancellationToken);
         }
 
-        string path;
+        VolumeOpened opened;
         try
         {
-            path = (await Node.RequestAsync(request.Volume, cancellationToken)).Path;
+            opened = await Node.RequestAsync(request.Volume, cancellationToken);
         }
         catch (NodeException exception)
         {
             return new PassResult { VolumeFailure = exception };
         }
 
-        var result = await CopyAsync(path, cancellationToken);
+        var result = await CopyAsync(opened.Path, cancellationToken);
 
         // The open volume blocks its unmount, so it is closed before the second hook.
         return result with
         {
+            Volume = request.Volume with { Path = opened.Path, Identity = opened.Identity },
             VolumeFailure = await CloseAsync(cancellationToken),
             AfterFailure = request.After is null ? null : await RunHookAsync(new RunDeferredHook(), cancellationToken),
         };
@@ -73,7 +79,12 @@ internal sealed class VolumePass(BackupSession session, EngineCatalog engines, P
         );
         if (!request.HasHook && restic.ExitCode is 0 or ResticOutput.SomeFilesUnread)
         {
-            (scan, _) = await ListAsync(isBaseline: false, cancellationToken);
+            var (second, _) = await ListAsync(isBaseline: false, cancellationToken);
+            scan = second.After(scan);
+            if (HasOtherFiles(restic, listing) && scan.IsUnchanged)
+            {
+                scan = scan with { Changed = null };
+            }
         }
 
         return result with
@@ -82,6 +93,12 @@ internal sealed class VolumePass(BackupSession session, EngineCatalog engines, P
             Scan = scan,
         };
     }
+
+    // Two equal listings do not show that restic has seen the same files in between.
+    private bool HasOtherFiles(HostResult restic, FilesListed listing) =>
+        request.Excluded is []
+        && ResticOutput.IsComplete(restic)
+        && (long?)ResticOutput.Summary(restic)?["total_files_processed"] != listing.Files;
 
     private Task<(FileScan Scan, FilesListed Listing)> ListAsync(
         bool isBaseline,
@@ -121,6 +138,7 @@ internal sealed class VolumePass(BackupSession session, EngineCatalog engines, P
         if (request.After is not null)
         {
             await Node.RequestAsync(new DeferHook(request.After), cancellationToken);
+            _hasDeferredHook = true;
         }
 
         return request.Before is null ? null : await RunHookAsync(new RunHook(request.Before), cancellationToken);
@@ -140,7 +158,7 @@ internal sealed class VolumePass(BackupSession session, EngineCatalog engines, P
             : $"exit code {result.ExitCode} {result.LastLine}";
     }
 
-    /// <returns>Null unless it was unmounted meanwhile.</returns>
+    /// <returns>Null unless it was unmounted or replaced meanwhile.</returns>
     private async Task<NodeException?> CloseAsync(CancellationToken cancellationToken)
     {
         try

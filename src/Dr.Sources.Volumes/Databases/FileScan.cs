@@ -24,6 +24,9 @@ internal sealed record FileScan(IReadOnlyList<FoundDatabase> Databases, IReadOnl
 
     public static FileScan None { get; } = new([], null);
 
+    /// <summary>The databases of the first listing that the second one lacks. They were deleted or moved.</summary>
+    public IReadOnlyList<FoundDatabase> Vanished { get; init; } = [];
+
     public bool IsUnchanged => Changed is [];
 
     /// <summary>Lists the open volume of a session.</summary>
@@ -52,6 +55,13 @@ internal sealed record FileScan(IReadOnlyList<FoundDatabase> Databases, IReadOnl
 
     /// <summary>For paths relative to a volume.</summary>
     public static bool IsWithin(string path, string directory) => NodeDirectories.IsWithin($"/{path}", $"/{directory}");
+
+    /// <summary>For a second listing.</summary>
+    public FileScan After(FileScan first) =>
+        this with
+        {
+            Vanished = [.. first.Databases.ExceptBy(Databases.Select(found => found.Path), found => found.Path)],
+        };
 
     /// <summary>Adds what its files show to the database of a running server. Its program may have the name of a related engine.</summary>
     public SnapshotDatabase Complete(SnapshotDatabase running)

@@ -22,5 +22,5 @@ internal interface IFileCopy
 }
 
 /// <param name="Failures">By path: why a database was not replaced.</param>
-/// <param name="Absent">The paths of those that the snapshot does not have.</param>
+/// <param name="Absent">The paths of those whose directory the snapshot does not have.</param>
 internal sealed record FileCopyResult(IReadOnlyDictionary<string, DrException> Failures, IReadOnlyList<string> Absent);

@@ -172,6 +172,16 @@ internal sealed class DatabaseTrial(
     {
         var database = stored.Database;
 
+        // An engine may create a file that is missing, and find nothing wrong with it.
+        if (stored.Engine.IsFile && !File.Exists(Path.Combine(folder, "data", Path.GetFileName(database.Path))))
+        {
+            return new EngineVerdict(
+                SourceProofState.Abnormal,
+                "its file is not in the snapshot",
+                Hint: "run the backup again"
+            );
+        }
+
         // Only a copy by the engine's own method is known to have all its files where Dr has put them.
         var mayLackFiles = database.Consistency != Consistency.Database;
         if (mayLackFiles && FindElsewhere(stored, folder, links) is { } elsewhere)

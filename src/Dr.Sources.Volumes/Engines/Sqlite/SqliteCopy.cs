@@ -59,7 +59,7 @@ internal sealed class SqliteCopy : IFileCopy
         return new FileCopyResult(failures, absent);
     }
 
-    /// <returns>Null if it was copied, or has been deleted.</returns>
+    /// <returns>Null if it was copied.</returns>
     private static async Task<DrException?> CopyAsync(
         CopySession session,
         string path,
@@ -79,8 +79,11 @@ internal sealed class SqliteCopy : IFileCopy
         {
             return cause.Kind switch
             {
-                // A name that is not valid UTF-8 is not found, but its file still exists.
-                FailureKind.NotFound when !path.Contains('\uFFFD') => null,
+                // It may still exist under another name, so the snapshot keeps the files of the first pass.
+                FailureKind.NotFound when !path.Contains('\uFFFD') => new SourceUnavailableException(
+                    "it was moved or deleted during the backup",
+                    "run the backup again"
+                ),
                 FailureKind.Locked => new SourceUnavailableException(
                     "its application did not release its lock within 5 s",
                     "if it uses locking_mode=EXCLUSIVE, list the volume under volumes.pause in dr.yaml"
@@ -102,7 +105,12 @@ internal sealed class SqliteCopy : IFileCopy
         CancellationToken cancellationToken
     )
     {
-        // A directory that was created after restic had passed its parent is left to the next backup.
+        if (!copies.Has(copy))
+        {
+            throw new SourceUnavailableException("its copy on the node was removed", "run the backup again");
+        }
+
+        // restic has not seen a directory that was created after it had passed the parent.
         if (await root.FindAsync(FileSamples.DirectoryOf(path), cancellationToken) is not { } directory)
         {
             return false;
@@ -121,6 +129,6 @@ internal sealed class SqliteCopy : IFileCopy
             }
         }
 
-        return copies.Has(copy);
+        return true;
     }
 }
