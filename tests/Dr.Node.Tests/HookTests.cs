@@ -27,7 +27,10 @@ public sealed class HookTests : IAsyncLifetime
         await using var session = _node.Program.Start(new SessionOptions());
         await session.RequestAsync(new DeferHook(HookOf("echo resumed >>log")), Cancellation);
 
-        var slow = HookOf("trap '' TERM; sleep 9; echo paused >>log") with { Timeout = TimeSpan.FromSeconds(2) };
+        var slow = HookOf("trap '' TERM; exec >&- 2>&-; sleep 9; echo paused >>log") with
+        {
+            Timeout = TimeSpan.FromSeconds(2),
+        };
         var first = await session.RunAsync(new RunHook(slow), null, Cancellation);
         await session.RunAsync(new RunDeferredHook(), null, Cancellation);
 
