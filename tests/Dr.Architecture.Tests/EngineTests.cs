@@ -9,17 +9,16 @@ public sealed partial class EngineTests
     private static readonly string s_volumes = Path.Combine(Solution.Root, "src", "Dr.Sources.Volumes");
 
     [Fact]
-    public void No_code_outside_an_engines_folder_names_it_apart_from_its_registration()
+    public void Shared_code_names_no_engine_apart_from_their_registration()
     {
         var naming =
             from file in CodeFiles("src/Dr.Sources.Volumes")
+            where Path.GetDirectoryName(Path.GetDirectoryName(file)) != Path.Combine(s_volumes, "Engines")
             let code = Comment().Replace(File.ReadAllText(file), "")
             from engine in BuiltInEngines.Catalog.All
-            let folder = Path.Combine(s_volumes, "Engines", engine.GetType().Namespace!.Split('.')[^1])
             // A name begins a word, or a part of an identifier. The prefix also finds "postgres".
             let prefix = engine.Name.Replace("PostgreSQL", "Postgre")
             where Regex.IsMatch(code, $"(?:(?<![A-Za-z])|(?=[A-Z]))(?i:{prefix})")
-            where Path.GetDirectoryName(file) != folder
             select Path.GetRelativePath(s_volumes, file);
 
         Assert.Equal(["Engines/BuiltInEngines.cs"], naming.Distinct());

@@ -5,6 +5,10 @@ namespace Dr.Infrastructure.Tests.Hosts;
 
 public sealed partial class HostCommandTests
 {
+    // The last is a run of restic, which has days.
+    private const string LongTimeouts =
+        @"HostCommand\.Syncing\(\s*|KubeadmShell\.Script\([^;]*?|GatewayRights\.Read,\s*";
+
     /// <summary>On RHEL 7, sync flushes the whole page cache, regardless of its file argument.</summary>
     [Fact]
     public void Every_script_that_syncs_has_a_timeout_of_minutes()
@@ -15,11 +19,7 @@ public sealed partial class HostCommandTests
             .ToList();
 
         Assert.NotEmpty(scripts);
-        Assert.All(
-            scripts,
-            script =>
-                Assert.Matches($@"(HostCommand\.Syncing\(\s*|KubeadmShell\.Script\([^;]*?){script.Name}", script.Source)
-        );
+        Assert.All(scripts, script => Assert.Matches($@"({LongTimeouts}){script.Name}", script.Source));
     }
 
     /// <summary>The constants and fields of a C# file that hold a script that calls sync.</summary>
@@ -30,7 +30,21 @@ public sealed partial class HostCommandTests
         var embedded = Embedded()
             .Matches(source)
             .Where(field => field.Groups[2].Captures.Any(script => CallsSync(Path.Combine(folder, script.Value))));
-        return Syncing().Matches(source).Concat(embedded).Select(match => (match.Groups[1].Value, source));
+        return Syncing()
+            .Matches(source)
+            .Concat(embedded)
+            .Select(match => (match.Groups[1].Value, source + UsesOf(file)));
+    }
+
+    /// <summary>The other files of its folder that use its class, without the name of that class.</summary>
+    private static string UsesOf(string file)
+    {
+        var qualifier = $"{Path.GetFileNameWithoutExtension(file)}.";
+        var users = Directory
+            .GetFiles(Path.GetDirectoryName(file)!, "*.cs")
+            .Select(File.ReadAllText)
+            .Where(text => text.Contains(qualifier, StringComparison.Ordinal));
+        return string.Concat(users).Replace(qualifier, "", StringComparison.Ordinal);
     }
 
     private static bool CallsSync(string script) =>
