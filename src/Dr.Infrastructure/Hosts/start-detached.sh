@@ -22,7 +22,7 @@ if alive "$file"; then
 fi
 rm -f "$file"
 if [ ! -x "$(command -v "$ENTRY_PROGRAM")" ]; then
-  echo "$ENTRY_PROGRAM is no program" >&2
+  echo "$ENTRY_PROGRAM is not a valid program" >&2
   exit 1
 fi
 

@@ -17,7 +17,7 @@ umask 022
 
 # The program is checked first, since systemd reports a missing one only in the journal.
 if ! command -v "$program" >/dev/null 2>&1; then
-  echo "$program is no program" >&2
+  echo "$program is not a valid program" >&2
   exit 1
 fi
 mkdir -p "$folder"

@@ -36,7 +36,7 @@ cd /run/systemd/system
 # Each socket is bound to this service, and stops when it ends.
 cat >dr-echo-life.service <<END
 [Unit]
-Description=Ends Dr's stand-ins, should nobody else do it
+Description=Stop the test backends of Dr after their time limit
 DefaultDependencies=no
 [Service]
 ExecStart=/bin/sleep $lifetime
@@ -45,7 +45,7 @@ END
 for port in "$@"; do
   cat >"dr-echo-$port.socket" <<END
 [Unit]
-Description=Dr stands in for a backend on TCP port $port
+Description=Test backend of Dr on TCP port $port
 DefaultDependencies=no
 BindsTo=dr-echo-life.service
 After=dr-echo-life.service

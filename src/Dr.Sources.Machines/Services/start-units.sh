@@ -9,7 +9,7 @@
 
 for unit in "$@"; do
   if ! systemctl cat "$unit" >/dev/null 2>&1; then
-    echo "there is no unit $unit" >&2
+    echo "the unit $unit does not exist" >&2
     exit 1
   fi
   systemctl reset-failed "$unit" 2>/dev/null || :
