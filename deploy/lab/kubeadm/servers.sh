@@ -67,7 +67,7 @@ load_image() {
   local name="$1" file number contents
   shift
   case "$name" in
-    postgres) contents=(bookworm postgres postgresql-15 patroni) ;;
+    postgres) contents=(bookworm postgres postgresql-15 patroni pgbackrest) ;;
     postgis) contents=(bookworm postgres postgresql-15-postgis-3 locales) ;;
     pgvector) contents=(forky postgres postgresql-18-pgvector locales) ;;
     mariadb) contents=(bookworm mysql mariadb-server mariadb-backup) ;;
