@@ -158,6 +158,7 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
                 Context = request.Target.Context,
                 Login = options.LoginWith(request.Sources),
                 KeepsFiles = !request.Overwrite,
+                Wait = request.Wait,
                 HelperImage = options.HelperImage,
             },
         };
@@ -211,7 +212,7 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
         });
     }
 
-    public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) => [new VolumesRestore(tools, setup)];
+    public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) => [new VolumesRestore(tools, Engines, setup)];
 
     public async Task<Inventory> PrepareProofAsync(
         ProofContext context,
@@ -281,6 +282,7 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
                     [
                         ("volumes", Summary(volumes)),
                         .. (volumes.Consistency ?? []).Select(volume => (volume.Name, volume.Description)),
+                        .. (volumes.Databases ?? []).Select(database => (database.Name, database.Description)),
                         .. volumes.OldData.Select(place => ("old data", place)),
                     ]
                 ),

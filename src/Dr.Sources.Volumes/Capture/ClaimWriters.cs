@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
@@ -93,7 +92,7 @@ internal static class ClaimWriters
         var mounts = pod.ListAt("spec", "containers")
             .Concat(pod.ListAt("spec", "initContainers"))
             .SelectMany(container => container.ListAt("volumeMounts"));
-        return OrdinalOf(item, claim) is not null ? true
+        return ClaimWorkloads.OrdinalOf(item, claim) is not null ? true
             : volumes.Count == 0 ? null
             : volumes.Exists(volume =>
                 (bool?)volume.At("persistentVolumeClaim", "readOnly") != true
@@ -109,22 +108,5 @@ internal static class ClaimWriters
         : type == ApiTypes.Jobs
             ? item.Condition("Complete").TextAt("status") == "True"
                 || item.Condition("Failed").TextAt("status") == "True"
-        : type == ApiTypes.CronJobs
-            || (
-                (long?)item.At("spec", "replicas") is { } replicas
-                && (
-                    replicas == 0
-                    || OrdinalOf(item, claim) >= replicas + ((long?)item.At("spec", "ordinals", "start") ?? 0)
-                )
-            );
-
-    /// <returns>Null unless it is a StatefulSet, and the claim is made from one of its templates.</returns>
-    private static int? OrdinalOf(JsonObject item, string claim) =>
-        item.ListAt("spec", "volumeClaimTemplates")
-            .Any(template =>
-                $"{template.TextAt("metadata", "name")}-{item.TextAt("metadata", "name")}-"
-                == claim[..(claim.LastIndexOf('-') + 1)]
-            ) && int.TryParse(claim.Split('-')[^1], CultureInfo.InvariantCulture, out var ordinal)
-            ? ordinal
-            : null;
+        : type == ApiTypes.CronJobs || ClaimWorkloads.IsScaledDown(item, claim);
 }

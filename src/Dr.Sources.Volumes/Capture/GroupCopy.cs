@@ -59,6 +59,15 @@ internal sealed class GroupCopy(
     public static bool IsExpected(DrException exception) =>
         exception is HostException or SourceUnavailableException or ClusterException;
 
+    private static DatabaseServer WithLogin(DatabaseServer server, IReadOnlyDictionary<string, IServerLogin> logins) =>
+        logins.TryGetValue(server.Key, out var login)
+            ? server with
+            {
+                Login = login,
+                Member = login.MemberAmong([.. logins.Values]),
+            }
+            : server;
+
     private void GiveUpServers()
     {
         var reason = new SourceUnavailableException(
@@ -73,7 +82,7 @@ internal sealed class GroupCopy(
 
     private void Record(AttemptResult attempt, bool mayRetry)
     {
-        _servers = [.. _servers.Select(server => server with { Login = attempt.Logins.GetValueOrDefault(server.Key) })];
+        _servers = [.. _servers.Select(found => WithLogin(found, attempt.Logins))];
         Keep(attempt.Results);
         foreach (var name in attempt.Unusable)
         {

@@ -79,6 +79,7 @@ internal sealed class ImageCopies(
         {
             Version = database.Version ?? earlier?.Version,
             Settings = earlier?.Settings,
+            NodeProgram = earlier?.NodeProgram,
             Programs = hasPrograms ? earlier!.Programs : null,
             WhyNoPrograms = hasPrograms ? null : "its server was not running during the backup",
         };
@@ -104,7 +105,11 @@ internal sealed class ImageCopies(
         }
         catch (NoImageException exception)
         {
-            return database with { WhyNoPrograms = exception.Message };
+            return database with
+            {
+                WhyNoPrograms = exception.Message,
+                NodeProgram = exception.IsOnNode ? server.Process.Program : null,
+            };
         }
         catch (DrException exception) when (GroupCopy.IsExpected(exception))
         {

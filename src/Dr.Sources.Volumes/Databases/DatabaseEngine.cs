@@ -30,6 +30,9 @@ internal abstract class DatabaseEngine
     /// <summary>Null if a proof cannot check it.</summary>
     public virtual IEngineCheck? Check => null;
 
+    /// <summary>Null if a restore ends with its files.</summary>
+    public virtual IServerRecovery? Recovery => null;
+
     /// <summary>The databases that some files of a volume show. Pure.</summary>
     /// <param name="files">Those that the markers and signatures of all engines have selected.</param>
     public abstract IEnumerable<FoundDatabase> Recognize(FileSamples files);

@@ -18,6 +18,9 @@ internal sealed record DatabaseServer(DatabaseEngine Engine, ServerProcess Proce
     /// <summary>Has what the server reports about itself; null before a login.</summary>
     public IServerLogin? Login { get; init; }
 
+    /// <inheritdoc cref="SnapshotDatabase.Member"/>
+    public DatabaseMember? Member { get; init; }
+
     /// <summary>The smallest limit of its pods on temporary files.</summary>
     public long? EphemeralLimit { get; init; }
 
@@ -47,6 +50,7 @@ internal sealed record DatabaseServer(DatabaseEngine Engine, ServerProcess Proce
                 {
                     Version = Login?.Version,
                     Settings = Login?.DataSettings,
+                    Member = Member,
                     Parts = parts.Count == 0 ? null : parts,
                 };
             }

@@ -42,6 +42,10 @@ internal interface IServerLogin
     /// <summary>As the server reports it.</summary>
     DatabaseEngine Engine { get; }
 
+    /// <inheritdoc cref="SnapshotDatabase.Member"/>
+    /// <param name="group">The logins to all servers that are copied together with it, and its own.</param>
+    DatabaseMember? MemberAmong(IReadOnlyList<IServerLogin> group) => null;
+
     /// <exception cref="DrException">The copy cannot start. Nothing is left behind.</exception>
     Task<IServerCopy> StartAsync(SessionHost node, CancellationToken cancellationToken);
 

@@ -23,6 +23,12 @@ public sealed record SnapshotDatabase(string Engine, string Path, Consistency Co
     /// <summary>Null if it has <see cref="Programs"/> or needs none, or if an earlier release has taken the snapshot.</summary>
     public string? WhyNoPrograms { get; init; }
 
+    /// <summary>The path of its server's program, if that ran outside a container. Otherwise null.</summary>
+    public string? NodeProgram { get; init; }
+
+    /// <summary>Null if its server was not asked, or if an earlier release has taken the snapshot.</summary>
+    public DatabaseMember? Member { get; init; }
+
     public override string ToString() => $"{Engine} at /{Path}";
 }
 

@@ -43,7 +43,7 @@ internal static class ImageSelection
         }
         catch (NodeException exception) when (exception.Kind == FailureKind.NotInContainer)
         {
-            throw new NoImageException("its server does not run in a container");
+            throw new NoImageException("its server does not run in a container") { IsOnNode = true };
         }
 
         var program = server.Process.Program[1..];
@@ -86,4 +86,8 @@ internal static class ImageSelection
 }
 
 /// <param name="reason">Names nothing in the container, because it is stored in clear.</param>
-internal sealed class NoImageException(string reason) : Exception(reason);
+internal sealed class NoImageException(string reason) : Exception(reason)
+{
+    /// <summary>The server runs the programs of its node.</summary>
+    public bool IsOnNode { get; init; }
+}

@@ -31,13 +31,18 @@ internal static class VolumeItems
         [
             .. volumes
                 .Destinations()
-                .Select(target => ItemOf(target.Snapshot, [.. facts.CompanionsOf(target.Snapshot).Except(restored)])),
+                .Select(target => ItemOf(target.Snapshot, [.. CompanionsOf(target.Snapshot).Except(restored)])),
             .. volumes.Homeless.Select(snapshot =>
                 NotRestored(snapshot.Name, $"no host of the inventory replaces its node {snapshot.Node}")
             ),
             .. volumes.Skipped.Select(finding => NotWritten(plan, finding)),
             .. absent,
         ];
+
+        IEnumerable<string> CompanionsOf(VolumeSnapshot snapshot) =>
+            facts
+                .CompanionsOf(snapshot)
+                .Concat(DatabasesOn(volumes, snapshot).SelectMany(database => database.Volumes));
     }
 
     public static IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) =>
@@ -49,7 +54,7 @@ internal static class VolumeItems
                 .Destinations()
                 .Select(target =>
                     report.Volumes?.RestoredVolumes.Contains(target.Volume) == true
-                        ? new RestoreItem(Part, target.Snapshot.Name)
+                        ? Written(volumes, report, target.Snapshot)
                     : CauseOf(report, target.Snapshot.Name) is { } finding ? NotWritten(plan, finding)
                     : NotRestored(target.Snapshot.Name, "its files are not in place")
                 )
@@ -71,6 +76,20 @@ internal static class VolumeItems
             ? !plan.Inventory.RequiredVolumes.KeepsFiles
                 && claims.Any(claim => claim.Captured == name && claim.Binding == ClaimBinding.Exists)
             : VolumeSelection.IsRequested(plan.Inventory.RequiredVolumes, name, null);
+
+    private static IEnumerable<PlannedDatabase> DatabasesOn(VolumesRestorePlan volumes, VolumeSnapshot snapshot) =>
+        volumes.Databases.Where(database => database.Volumes.Contains(snapshot.Name));
+
+    private static RestoreItem Written(VolumesRestorePlan volumes, RestoreReport report, VolumeSnapshot snapshot)
+    {
+        var problem = report.OutcomeFindings.FirstOrDefault(finding =>
+            finding.IsDegrading && DatabasesOn(volumes, snapshot).Any(database => database.Name == finding.Subject)
+        );
+        return new RestoreItem(Part, snapshot.Name).AtBest(
+            problem is null ? ItemState.Reached : ItemState.NotChecked,
+            problem?.Message
+        );
+    }
 
     private static Finding? CauseOf(RestoreReport report, string name) =>
         report.OutcomeFindings.LastOrDefault(finding => finding.Subject == name && finding.IsDegrading)

@@ -45,6 +45,9 @@ public sealed record VolumesInventory
     /// <summary>How long that pod may take to start, which includes waiting for the driver; null for the default.</summary>
     public TimeSpan? MountTimeout { get; init; }
 
+    /// <summary>How long the databases may take to serve; null for the default. With 0, they are not queried.</summary>
+    public TimeSpan? Wait { get; init; }
+
     /// <summary>Set by a proof: the repository is checked, and a sample is restored into the run's folder.</summary>
     public bool? IsSample { get; init; }
 
@@ -68,6 +71,7 @@ public sealed record VolumesInventory
             StorageClasses = classes.Keys.ToDictionary(name => name, classes.RequiredText),
             HelperImage = section.OptionalText("helperImage"),
             MountTimeout = section.Optional<TimeSpan?>("mountTimeout", text => YamlValues.Duration(text), null),
+            Wait = section.Optional<TimeSpan?>("wait", text => YamlValues.Duration(text), null),
         };
         foreach (var name in inventory.Refill.Intersect(inventory.Reattach))
         {

@@ -20,9 +20,22 @@ public sealed record VolumesObservation(IReadOnlyList<string> RestoredVolumes, l
     /// <summary>How consistent each restored snapshot is. Null in a proof.</summary>
     public IReadOnlyList<RestoredConsistency>? Consistency { get; init; }
 
+    /// <summary>Null in a proof, and if the volumes have no database server.</summary>
+    public IReadOnlyList<DatabaseObservation>? Databases { get; init; }
+
     /// <summary>In a proof: the part of the repository's data that was read, such as <c>3/30</c>.</summary>
     public string? CheckedPart { get; init; }
 }
 
 /// <inheritdoc cref="VolumeSnapshot.DescribeConsistency"/>
 public sealed record RestoredConsistency(string Name, Consistency Consistency, string Description);
+
+/// <param name="Members">The claims of its servers in the target, the primary first.</param>
+public sealed record DatabaseObservation(string Name, string Engine, IReadOnlyList<string> Members, string Description)
+{
+    /// <summary>Null unless the restore has started one.</summary>
+    public long? Timeline { get; init; }
+
+    /// <summary>Null if it was not queried.</summary>
+    public bool? IsServing { get; init; }
+}

@@ -123,6 +123,7 @@ internal static class VolumesPlanner
                     )
             ))
             .Concat(volumes.Fills.Select(fill => FillPlanner.DecisionOf(plan, fill)))
+            .Concat(volumes.Databases.Select(DecisionOf))
             .Concat(
                 volumes
                     .Skipped.Where(finding => finding.Code == Codes.Volumes.Reattached)
@@ -150,6 +151,13 @@ internal static class VolumesPlanner
     /// <summary>In a rebuild, a node that survived has newer data than the point, and its pod may still be running.</summary>
     public static bool KeepsExisting(this VolumesRestorePlan volumes, VolumeTarget target) =>
         volumes.KeepsFiles || (volumes.IsRebuild && !target.Moves);
+
+    private static Decision DecisionOf(PlannedDatabase database) =>
+        new(
+            $"database {database.Name}",
+            $"{database.Engine} on {string.Join(", ", database.Servers.Select(server => $"{server.Claim} ({server.Member.Role.ToString().ToLowerInvariant()})"))}",
+            database.OtherMembers is { } doubt ? $"it {doubt}" : "its files are recovered before its pods get them"
+        );
 
     // A released volume often stays in the cluster after a new one has taken its directory.
     private static List<VolumeSnapshot> WithoutSuperseded(IReadOnlyList<VolumeSnapshot> snapshots) =>

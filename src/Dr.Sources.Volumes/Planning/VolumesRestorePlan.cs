@@ -31,6 +31,26 @@ public sealed record VolumesRestorePlan(
 
     /// <summary>How many released volumes are left out because another volume has their directory.</summary>
     public int Superseded { get; init; }
+
+    /// <summary>Empty in a plan of an earlier release.</summary>
+    public IReadOnlyList<PlannedDatabase> Databases { get; init; } = [];
+
+    /// <summary>The same for all volumes that share a database, directly or through other volumes.</summary>
+    public string UnitOf(string volume)
+    {
+        var unit = new SortedSet<string>(StringComparer.Ordinal) { volume };
+        while (
+            Databases.FirstOrDefault(database =>
+                unit.Overlaps(database.Volumes) && !unit.IsSupersetOf(database.Volumes)
+            )
+                is { } linked
+        )
+        {
+            unit.UnionWith(linked.Volumes);
+        }
+
+        return unit.Min!;
+    }
 }
 
 /// <summary>One snapshot and its destination.</summary>

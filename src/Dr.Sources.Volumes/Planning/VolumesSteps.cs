@@ -6,12 +6,14 @@ namespace Dr.Sources.Volumes.Planning;
 internal static class VolumesSteps
 {
     public const string Stage = "volumes/stage";
+    public const string Recover = "volumes/recover";
     public const string Place = "volumes/place";
     public const string Pin = "volumes/pin";
     public const string Mounts = "volumes/mounts";
     public const string Block = "volumes/block";
     public const string Fill = "volumes/fill";
     public const string Finish = "volumes/finish";
+    public const string Databases = "volumes/databases";
     public const string Prove = "volumes/prove";
 
     private const string MoveBack = "recreate each PersistentVolume from its file in the run's folder";
@@ -19,7 +21,10 @@ internal static class VolumesSteps
     public static RestoreStep Proving { get; } =
         new(Prove, "check the restic repository and restore a sample", [], "nothing to undo: it only reads");
 
-    public static IEnumerable<RestoreStep> For(RestorePlan plan, VolumesRestorePlan volumes)
+    public static IEnumerable<RestoreStep> For(RestorePlan plan, VolumesRestorePlan volumes) =>
+        [.. ForFiles(plan, volumes), .. ForDatabases(volumes)];
+
+    private static IEnumerable<RestoreStep> ForFiles(RestorePlan plan, VolumesRestorePlan volumes)
     {
         var hosts = volumes.Targets.Select(target => target.Host).Distinct().ToList();
         foreach (var step in hosts.SelectMany(host => Placing(plan, host)))
@@ -67,6 +72,32 @@ internal static class VolumesSteps
             .AfterBarriers(PlanBarrier.StateRestored, PlanBarrier.ApiReady, PlanBarrier.NodesReplaced)
             .AfterBarriers(volumes.Fills.Count > 0 ? [PlanBarrier.ObjectsWritten] : [])
             .BeforeBarriers(PlanBarrier.WorkloadsCanStart, PlanBarrier.Finished);
+    }
+
+    private static IEnumerable<RestoreStep> ForDatabases(VolumesRestorePlan volumes)
+    {
+        var names = volumes.Databases.SelectMany(database => database.Volumes).ToHashSet();
+        if (volumes.Targets.Any(target => names.Contains(target.Snapshot.Name)))
+        {
+            var staging = volumes.Targets.Select(target => RestoreStep.IdOn(target.Host, Stage)).Distinct();
+            yield return new RestoreStep(
+                Recover,
+                "recover the staged databases, and fill their replicas",
+                [.. staging],
+                "nothing to undo: it changes only staged files"
+            ).BeforeBarriers(PlanBarrier.Staged);
+        }
+
+        // A rebuild waits for its workloads before it is finished, and they may need this step. Restored objects are compared before it.
+        if (names.Count > 0)
+        {
+            yield return new RestoreStep(
+                Databases,
+                "reset the state of each database in the cluster, and wait until it serves",
+                [Finish],
+                "nothing to undo: a running database writes that state again"
+            ).AfterBarriers(volumes.IsRebuild ? [] : [PlanBarrier.Finished]);
+        }
     }
 
     private static IEnumerable<RestoreStep> Placing(RestorePlan plan, string host)

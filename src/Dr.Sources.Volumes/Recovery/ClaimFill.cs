@@ -6,6 +6,7 @@ using Dr.Modules.Restores;
 using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Planning;
+using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Recovery;
 
@@ -23,6 +24,7 @@ internal sealed class ClaimFill
     private readonly OtherRecords _others;
     private readonly ClaimWrite _write;
     private readonly string _record;
+    private FilledVolume? _filled;
 
     public ClaimFill(ApiClient api, StepContext context, VolumeFill fill)
     {
@@ -42,6 +44,12 @@ internal sealed class ClaimFill
 
     public VolumeFill Fill { get; }
 
+    /// <inheritdoc cref="ClaimWrite.Staged"/>
+    public StagedVolume? Staged => _write.Staged;
+
+    /// <summary>Whether an earlier attempt has put its files in place.</summary>
+    public bool IsPlaced => Staged is null && _filled is { IsKept: false };
+
     private bool IsHeld => Fill.Mode != FillMode.ExistingClaim;
 
     // A new volume may wait for its driver, which a rebuild has only just started. One that exists mounts soon, or is lost.
@@ -53,38 +61,61 @@ internal sealed class ClaimFill
     /// <exception cref="DrException">The claim cannot be held.</exception>
     public async Task PrepareAsync(CancellationToken cancellationToken)
     {
-        if (
-            IsHeld
-            && await FindBoundAsync(await FilledVolume.LoadAsync(_record, cancellationToken), cancellationToken) is null
-        )
+        _filled = await RunRecord.LoadAsync<FilledVolume>(_record, cancellationToken);
+        if (IsHeld && await FindBoundAsync(_filled, cancellationToken) is null)
         {
             await _hold.TakeAsync(cancellationToken);
         }
     }
 
+    /// <summary>Mounts its volume, and restores the files beside those that it has.</summary>
     /// <param name="node">Where the volume is to be mounted; null if there is none.</param>
-    /// <exception cref="DrException">The claim has not got its files.</exception>
-    public async Task<FilledVolume> RunAsync(
-        FillNodes nodes,
+    /// <exception cref="DrException">The files are not staged.</exception>
+    public async Task StageAsync(
+        TargetNodes nodes,
+        LocalRestic repository,
         JsonObject? node,
         JsonObject? storageClass,
         CancellationToken cancellationToken
     )
     {
-        if (await FilledVolume.LoadAsync(_record, cancellationToken) is not { } filled)
+        if (_filled is null)
         {
-            try
-            {
-                filled = await FillAsync(nodes, node, storageClass, cancellationToken);
-                await filled.SaveAsync(_record, _api.Clock);
-            }
-            catch (Exception exception) when (exception is DrException or OperationCanceledException)
-            {
-                await CleanUpAsync();
-                throw;
-            }
+            var (pod, volume) = await MountAsync(nodes, node, storageClass, cancellationToken);
+            _filled = await _write.StageAsync(
+                name => nodes.OnAsync(name, repository),
+                nodes.Count,
+                pod,
+                volume,
+                cancellationToken
+            );
+        }
+    }
+
+    /// <exception cref="DrException">Its files are staged, and a pod or another run has taken the claim.</exception>
+    public async Task RequireUnusedAsync(CancellationToken cancellationToken)
+    {
+        if (Staged is not null)
+        {
+            await (IsHeld ? _hold.ReadAsync(cancellationToken) : _write.RefuseUsedAsync(cancellationToken));
+        }
+    }
+
+    public async Task PlaceAsync(CancellationToken cancellationToken)
+    {
+        if (Staged is not null)
+        {
+            await RequireUnusedAsync(cancellationToken);
+            _filled = await _write.PlaceAsync(_filled!, cancellationToken);
         }
 
+        await RunRecord.SaveAsync(_record, _filled, _api.Clock);
+    }
+
+    /// <summary>Unmounts the volume, and lets the claim's pods start.</summary>
+    public async Task<FilledVolume> ReleaseAsync(CancellationToken cancellationToken)
+    {
+        var filled = _filled!;
         await _pod.RemoveAsync(cancellationToken);
         var bound = await FindBoundAsync(filled, cancellationToken);
         await _others.DetachLonghornAsync(bound ?? filled.Volume, cancellationToken);
@@ -116,8 +147,8 @@ internal sealed class ClaimFill
         };
     }
 
-    private async Task<FilledVolume> FillAsync(
-        FillNodes nodes,
+    private async Task<(ClusterPod Helper, string Volume)> MountAsync(
+        TargetNodes nodes,
         JsonObject? node,
         JsonObject? storageClass,
         CancellationToken cancellationToken
@@ -161,7 +192,7 @@ internal sealed class ClaimFill
         }
 
         await _others.DeleteEarlierAsync(sharing, cancellationToken);
-        return await _write.RunAsync(nodes, pod, name, cancellationToken);
+        return (pod, name);
     }
 
     private async Task BorrowAsync(JsonObject? node, JsonObject? storageClass, CancellationToken cancellationToken)
@@ -207,8 +238,8 @@ internal sealed class ClaimFill
 
     private void Report(string state) => _context.Report($"{Fill.Claim}: {state}");
 
-    // The claim stays held, and its volume retained, for the next attempt.
-    private async Task CleanUpAsync()
+    /// <summary>After a failure. The claim stays held, and its volume retained, for the next attempt.</summary>
+    public async Task CleanUpAsync()
     {
         using var limit = new CancellationTokenSource(s_cleanup, _api.Clock);
         try

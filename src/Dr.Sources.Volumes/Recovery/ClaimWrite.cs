@@ -12,10 +12,15 @@ namespace Dr.Sources.Volumes.Recovery;
 /// <summary>Writes the files of a <see cref="ClaimFill"/> into the volume that its helper pod has mounted.</summary>
 internal sealed class ClaimWrite(ApiClient api, StepContext context, VolumeFill fill, ClaimHold hold, HelperPod helper)
 {
+    /// <summary>Null unless it has staged the files.</summary>
+    public StagedVolume? Staged { get; private set; }
+
+    /// <param name="nodes">How many the cluster has.</param>
     /// <param name="pod">The helper pod, which runs.</param>
     /// <param name="name">Of the PersistentVolume.</param>
-    public async Task<FilledVolume> RunAsync(
-        FillNodes nodes,
+    public async Task<FilledVolume> StageAsync(
+        Func<string, Task<NodeRestic>> connect,
+        int nodes,
         ClusterPod pod,
         string name,
         CancellationToken cancellationToken
@@ -26,12 +31,12 @@ internal sealed class ClaimWrite(ApiClient api, StepContext context, VolumeFill 
         );
         var result = new FilledVolume(fill.Claim, name)
         {
-            IsUnpinned = volume is { Path: not null, HasAffinity: false } && nodes.Count > 1,
+            IsUnpinned = volume is { Path: not null, HasAffinity: false } && nodes > 1,
         };
         NodeRestic node;
         try
         {
-            node = await nodes.OnAsync(pod.Node!, fill.Snapshot);
+            node = await connect(pod.Node!);
         }
         catch (HostException) when (fill is { Mode: FillMode.RetainedStorage, Replaces: false })
         {
@@ -49,26 +54,22 @@ internal sealed class ClaimWrite(ApiClient api, StepContext context, VolumeFill 
         );
         context.Report($"{fill.Claim}, {HumanText.Size(fill.Snapshot.Bytes)}, on {pod.Node}");
         var files = new NodeVolume(context.Plan.Run, target, node.Folder, mount is not null);
-        return await RestoreFilesAsync(node, files, result, cancellationToken);
-    }
-
-    private async Task<FilledVolume> RestoreFilesAsync(
-        NodeRestic node,
-        NodeVolume files,
-        FilledVolume result,
-        CancellationToken cancellationToken
-    )
-    {
-        var clone = new CloneFiles(node.Host, files, context.Plan, fill.Snapshot);
         var (state, refused) = await files.StageAsync(node, !fill.Replaces, cancellationToken);
         if (state == VolumeScripts.Kept)
         {
+            var clone = new CloneFiles(node.Host, files, context.Plan, fill.Snapshot);
             return result with { IsKept = true, OfClone = await clone.InspectAsync(cancellationToken) };
         }
 
-        await (
-            fill.Mode != FillMode.ExistingClaim ? hold.ReadAsync(cancellationToken) : RefuseUsedAsync(cancellationToken)
-        );
+        Staged = new(node, files);
+        return result with { RefusedAttributes = refused };
+    }
+
+    /// <param name="result">From <see cref="StageAsync"/>.</param>
+    public async Task<FilledVolume> PlaceAsync(FilledVolume result, CancellationToken cancellationToken)
+    {
+        var (node, files) = Staged!;
+        var clone = new CloneFiles(node.Host, files, context.Plan, fill.Snapshot);
         // A backup must not take the last snapshot for the current state.
         await new VolumeObjects(api, context.Folder).AnnotateAsync(
             hold.Name,
@@ -80,7 +81,6 @@ internal sealed class ClaimWrite(ApiClient api, StepContext context, VolumeFill 
         return result with
         {
             OldData = [.. old.Select(path => $"{fill.Claim}:/{Path.GetFileName(path)}")],
-            RefusedAttributes = refused,
             OfClone = [.. redirected, .. await clone.InspectAsync(cancellationToken)],
         };
     }

@@ -1,39 +1,17 @@
 using Dr.Catalogs;
 using Dr.Manifests;
-using Dr.Modules.Restores;
 using Dr.Proofs;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
-using Dr.Stores;
 
 namespace Dr.Sources.Volumes.Recovery;
 
 /// <summary>Marks the snapshots of a plan in which a proof has found a damaged database, so that their restore is not called verified.</summary>
 internal static class FailedDatabases
 {
-    public static async Task<VolumesRestorePlan> MarkAsync(
-        VolumesRestorePlan plan,
-        RestoreSource.FromPoint source,
-        CancellationToken cancellationToken
-    )
+    public static VolumesRestorePlan Mark(VolumesRestorePlan plan, CatalogListing listing, RecoveryPoint point)
     {
-        var stored = source.Base ?? source;
-        if (stored.Catalog is not { } catalog || plan.Targets.Count + plan.Fills.Count == 0)
-        {
-            return plan;
-        }
-
-        List<DatabaseStatus> failed;
-        try
-        {
-            failed = FailedIn(await catalog.ListAsync(cancellationToken), stored.Point);
-        }
-        catch (StoreException)
-        {
-            // A point that is named by its id can be restored from a store that cannot be listed.
-            return plan;
-        }
-
+        var failed = FailedIn(listing, point);
         return plan with
         {
             Targets = [.. plan.Targets.Select(target => target with { Snapshot = Mark(target.Snapshot, failed) })],

@@ -7,13 +7,19 @@ using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Recovery;
 
-/// <summary>Restores the volumes that need a helper pod, a few at a time. One that fails does not interrupt the others.</summary>
-internal sealed class FillAction(VolumeTools tools, RestoreSource.FromPoint source, TargetApi api) : IStepAction
+/// <summary>Restores the volumes that need a helper pod, a few at a time. One that fails costs only the other claims of its database.</summary>
+internal sealed class FillAction(
+    VolumeTools tools,
+    EngineCatalog engines,
+    RestoreSource.FromPoint source,
+    TargetApi api
+) : IStepAction
 {
     private const int VolumesAtOnce = 4;
 
@@ -29,53 +35,86 @@ internal sealed class FillAction(VolumeTools tools, RestoreSource.FromPoint sour
         var repositories = new PointRepositories(tools, source, null, cancellationToken);
         // A password that cannot be opened must fail the step before a claim is changed.
         await Task.WhenAll(volumes.Fills.Select(fill => repositories.OpenAsync(fill.Snapshot)));
-        var fills = volumes
-            .Fills.Where(fill =>
-                !volumes.IsRebuild || context.Facts<BlockedClaims>(VolumesSteps.Block).Claims.Contains(fill.Claim)
-            )
-            .Select(fill => new ClaimFill(client, context, fill))
-            .ToList();
+        var units = UnitsOf(client, context);
         var filled = new ConcurrentDictionary<VolumeFill, FilledVolume>();
         var failures = new ConcurrentDictionary<VolumeFill, DrException>();
-        await EachAsync((claim, stop) => claim.PrepareAsync(stop));
+        await EachAsync((unit, stop) => Task.WhenAll(unit.Claims.Select(claim => claim.PrepareAsync(stop))));
 
         var cluster = await ClusterStorage.ReadAsync(client, needsNodes: true, cancellationToken);
-        var nodes = new FillNodes(tools, plan.Inventory, repositories, cluster, cancellationToken);
+        var nodes = new TargetNodes(tools, plan.Inventory, cluster, cancellationToken);
         var placement = await PlaceAsync(client, plan, cluster, nodes, cancellationToken);
         var chosen = placement.Choose();
         await EachAsync(
-            async (claim, stop) =>
+            async (unit, stop) =>
             {
-                RefuseStalled(claim.Fill, failures, filled.Keys);
-                var node = chosen.TryGetValue(claim.Fill.Claim, out var name) ? cluster.Nodes[name] : null;
-                filled[claim.Fill] = await claim.RunAsync(nodes, node, placement.ClassOf(claim.Fill.Claim), stop);
+                var results = await unit.RunAsync(StageAsync, stop);
+                foreach (var (claim, result) in unit.Claims.Zip(results))
+                {
+                    filled[claim.Fill] = result;
+                }
             }
         );
 
-        return OutcomeOf(plan, [.. filled.Values], failures);
+        return OutcomeOf(
+            plan,
+            new([.. filled.Values]) { Databases = [.. units.SelectMany(unit => unit.Databases)] },
+            failures
+        );
 
-        Task EachAsync(Func<ClaimFill, CancellationToken, Task> work) =>
-            Parallel.ForEachAsync(
-                fills.FindAll(claim => !failures.ContainsKey(claim.Fill)),
-                new ParallelOptions { MaxDegreeOfParallelism = VolumesAtOnce, CancellationToken = cancellationToken },
-                async (claim, stop) =>
+        async Task StageAsync(ClaimFill claim)
+        {
+            RefuseStalled(claim.Fill, failures, filled.Keys);
+            var node = chosen.TryGetValue(claim.Fill.Claim, out var name) ? cluster.Nodes[name] : null;
+            var repository = await repositories.OpenAsync(claim.Fill.Snapshot);
+            await claim.StageAsync(nodes, repository, node, placement.ClassOf(claim.Fill.Claim), cancellationToken);
+        }
+
+        Task EachAsync(Func<UnitFill, CancellationToken, Task> work) =>
+            ForEachAsync(units, failures, work, cancellationToken);
+    }
+
+    private List<UnitFill> UnitsOf(ApiClient client, StepContext context)
+    {
+        var volumes = context.Plan.RequiredVolumes;
+        return
+        [
+            .. from fill in volumes.Fills
+            where !volumes.IsRebuild || context.Facts<BlockedClaims>(VolumesSteps.Block).Claims.Contains(fill.Claim)
+            group new ClaimFill(client, context, fill) by volumes.UnitOf(fill.Snapshot.Name) into claims
+            select new UnitFill([.. claims], engines, context, tools.Clock),
+        ];
+    }
+
+    /// <summary>Works on the units that have not failed, and adds those that do.</summary>
+    private static Task ForEachAsync(
+        List<UnitFill> units,
+        ConcurrentDictionary<VolumeFill, DrException> failures,
+        Func<UnitFill, CancellationToken, Task> work,
+        CancellationToken cancellationToken
+    ) =>
+        Parallel.ForEachAsync(
+            units.FindAll(unit => !failures.ContainsKey(unit.Claims[0].Fill)),
+            new ParallelOptions { MaxDegreeOfParallelism = VolumesAtOnce, CancellationToken = cancellationToken },
+            async (unit, stop) =>
+            {
+                try
                 {
-                    try
-                    {
-                        await work(claim, stop);
-                    }
-                    catch (DrException exception)
+                    await work(unit, stop);
+                }
+                catch (DrException exception)
+                {
+                    foreach (var claim in unit.Claims)
                     {
                         failures[claim.Fill] = exception;
                     }
                 }
-            );
-    }
+            }
+        );
 
     // The run continues unless it would write workloads. Those that exist wait for their held claims.
     private static StepOutcome OutcomeOf(
         RestorePlan plan,
-        IReadOnlyList<FilledVolume> filled,
+        FilledVolumes filled,
         IReadOnlyDictionary<VolumeFill, DrException> failures
     ) =>
         plan.KindOfVolumes() == VolumesKind.WithClaims
@@ -92,11 +131,12 @@ internal sealed class FillAction(VolumeTools tools, RestoreSource.FromPoint sour
                 failures[first]
             )
             : StepOutcome.With(
-                $"{HumanText.Count(filled.Count(volume => !volume.IsKept), "volume")} filled and checked",
-                new FilledVolumes(filled),
+                $"{HumanText.Count(filled.Volumes.Count(volume => !volume.IsKept), "volume")} filled and checked",
+                filled,
                 [
                     .. failures.Select(failure => Failed(plan, failure.Key, failure.Value)),
-                    .. filled.SelectMany(volume => volume.OfClone),
+                    .. filled.Volumes.SelectMany(volume => volume.OfClone),
+                    .. filled.Databases.SelectMany(database => database.Findings),
                 ]
             );
 
@@ -104,7 +144,7 @@ internal sealed class FillAction(VolumeTools tools, RestoreSource.FromPoint sour
         ApiClient client,
         RestorePlan plan,
         ClusterStorage cluster,
-        FillNodes nodes,
+        TargetNodes nodes,
         CancellationToken cancellationToken
     )
     {

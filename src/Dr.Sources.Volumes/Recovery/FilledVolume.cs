@@ -1,7 +1,4 @@
-using System.Text.Json;
 using Dr.Findings;
-using Dr.Infrastructure.Hosts;
-using Dr.Json;
 
 namespace Dr.Sources.Volumes.Recovery;
 
@@ -25,22 +22,6 @@ internal sealed record FilledVolume(string Claim, string Volume)
 
     /// <summary>See <see cref="CloneFiles"/>.</summary>
     public IReadOnlyList<Finding> OfClone { get; init; } = [];
-
-    /// <returns>Null if no earlier attempt has saved it.</returns>
-    public static async Task<FilledVolume?> LoadAsync(string file, CancellationToken cancellationToken) =>
-        File.Exists(file)
-            ? JsonSerializer.Deserialize<FilledVolume>(
-                await File.ReadAllBytesAsync(file, cancellationToken),
-                DrJson.Options
-            )
-            : null;
-
-    public Task SaveAsync(string file, TimeProvider clock) =>
-        new LocalHost("this machine", clock).PutAsync(
-            file,
-            new MemoryStream(DrJson.ToBytes(this)),
-            CancellationToken.None
-        );
 }
 
-internal sealed record FilledVolumes(IReadOnlyList<FilledVolume> Volumes);
+internal sealed record FilledVolumes(IReadOnlyList<FilledVolume> Volumes) : RecoveryResults;

@@ -1,6 +1,7 @@
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Recovery;
+using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;
 using Dr.Sources.Volumes.Planning;
@@ -79,6 +80,30 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
                 cancellationToken
             )
         ).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>See <c>recovery-state.sh</c>.</summary>
+    public async Task<(string State, StagedPaths Paths)> ReadRecoveryAsync(
+        IHost host,
+        CancellationToken cancellationToken
+    )
+    {
+        var words = (await RunRecoveryAsync(host, "read", cancellationToken)).Split('\0');
+        return (words[0], new(words[1], words[2], words[3]));
+    }
+
+    /// <summary>The files must then be staged again.</summary>
+    public Task DiscardRecoveryAsync(IHost host, CancellationToken cancellationToken) =>
+        RunRecoveryAsync(host, "discard", cancellationToken);
+
+    public Task FinishRecoveryAsync(IHost host, CancellationToken cancellationToken) =>
+        RunRecoveryAsync(host, "finish", cancellationToken);
+
+    private Task<string> RunRecoveryAsync(IHost host, string action, CancellationToken cancellationToken) =>
+        host.RequireAsync(
+            $"{action} the recovery of {target.Snapshot.Name}",
+            HostCommand.Syncing(VolumeScripts.Recovery, [.. Parameters, action]),
+            cancellationToken
+        );
 
     private async Task<string> StageOnceAsync(NodeRestic node, bool keep, CancellationToken cancellationToken)
     {

@@ -20,5 +20,7 @@ internal static class VolumeScripts
 
     public static readonly string Stage = Places + EmbeddedScript.Read(typeof(VolumeScripts), "stage-volume.sh");
 
+    public static readonly string Recovery = Places + EmbeddedScript.Read(typeof(VolumeScripts), "recovery-state.sh");
+
     public static readonly string Place = Places + EmbeddedScript.Read(typeof(VolumeScripts), "place-volume.sh");
 }

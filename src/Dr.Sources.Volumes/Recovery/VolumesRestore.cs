@@ -1,3 +1,4 @@
+using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
@@ -5,15 +6,17 @@ using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
+using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Proving;
 using Dr.Sources.Volumes.Restic;
+using Dr.Stores;
 
 namespace Dr.Sources.Volumes.Recovery;
 
 /// <summary>The volumes part of a restore: into a cluster that the run rebuilds, into a running one, or as a sample in a proof.</summary>
-internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IRestorePart
+internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, RestoreSetup setup) : IRestorePart
 {
     public string Name => VolumesFacts.Source;
 
@@ -89,8 +92,8 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
             new TargetCheck(HostSet.Of(plan.Inventory, setup.Clock), ApiOf(plan.Inventory), captured),
             cancellationToken
         );
-        volumes = await FailedDatabases.MarkAsync(volumes, point, cancellationToken);
         await RequireMeansAsync(inventory, volumes, cancellationToken);
+        volumes = await AddDatabasesAsync(plan, volumes, point, cancellationToken);
         return plan.With([.. VolumesPlanner.Decisions(plan, volumes)], [.. VolumesSteps.For(plan, volumes)]) with
         {
             Volumes = volumes,
@@ -116,20 +119,23 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
             new PlaceAction(hosts, check),
             new MountsAction(hosts),
             new BlockAction(hosts, api),
-            new FillAction(tools, point, api),
+            new RecoverAction(tools, engines, hosts, point),
+            new FillAction(tools, engines, point, api),
+            new DatabasesAction(tools, engines, api),
             new MoveAction(VolumesSteps.Pin, api),
             new MoveAction(VolumesSteps.Finish, api),
             new ProveAction(tools, point, setup.Clock),
         ];
     }
 
-    public RestoreReport Observe(RestoreReport report, RestorePlan plan, IReadOnlyList<JournalEntry> entries) =>
-        report with
-        {
-            Volumes =
-                entries.FactsOf<VolumesObservation>(VolumesSteps.Finish)
-                ?? entries.FactsOf<VolumesObservation>(VolumesSteps.Prove),
-        };
+    public RestoreReport Observe(RestoreReport report, RestorePlan plan, IReadOnlyList<JournalEntry> entries)
+    {
+        var volumes =
+            entries.FactsOf<VolumesObservation>(VolumesSteps.Finish)
+            ?? entries.FactsOf<VolumesObservation>(VolumesSteps.Prove);
+        var databases = entries.FactsOf<DatabaseObservations>(VolumesSteps.Databases)?.Databases;
+        return report with { Volumes = volumes is null ? null : volumes with { Databases = databases } };
+    }
 
     public IEnumerable<RestoreItem> Items(RestorePlan plan, RestoreSource source) =>
         VolumeItems.Plan(plan, (RestoreSource.FromPoint)source);
@@ -137,6 +143,45 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
     public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) => VolumeItems.Rows(plan, report);
 
     private TargetApi ApiOf(Inventory inventory) => new(inventory, setup);
+
+    private async Task<VolumesRestorePlan> AddDatabasesAsync(
+        RestorePlan plan,
+        VolumesRestorePlan volumes,
+        RestoreSource.FromPoint source,
+        CancellationToken cancellationToken
+    )
+    {
+        var stored = source.Base ?? source;
+        IEnumerable<VolumeSnapshot> newer = [];
+        if (volumes.Destinations().Any() && await ListAsync(stored.Catalog, cancellationToken) is { } listing)
+        {
+            volumes = FailedDatabases.Mark(volumes, listing, stored.Point);
+            newer = listing
+                .Points.TakeWhile(entry => entry.Point.Id > stored.Point.Id)
+                .SelectMany(entry => VolumesFacts.Of(entry.Point.Manifest).Snapshots);
+        }
+
+        var planner = new DatabasePlanner(engines, new(tools, source, null, cancellationToken), plan, volumes);
+        return await planner.AddAsync(
+            VolumesFacts.Of(source.Point.Manifest).Snapshots,
+            newer,
+            ApiOf(plan.Inventory),
+            cancellationToken
+        );
+    }
+
+    private static async Task<CatalogListing?> ListAsync(Catalog? catalog, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return catalog is null ? null : await catalog.ListAsync(cancellationToken);
+        }
+        catch (StoreException)
+        {
+            // A point that is named by its id can be restored from a store that cannot be listed.
+            return null;
+        }
+    }
 
     /// <summary>The plan without the volumes of nodes that are down. In a rebuild, the preflight deals with such a node.</summary>
     private static async Task<VolumesRestorePlan> CheckTargetsAsync(

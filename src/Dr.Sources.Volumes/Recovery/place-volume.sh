@@ -59,10 +59,11 @@ place_directory() {
 }
 
 if [ ! -e "$marker" ]; then
-  if [ ! -e "$stage/staged" ]; then
+  if [ ! -e "$stage/staged" ] || [ -e "$stage/recovering" ]; then
     echo "the restored files are no longer in $stage" >&2
     exit 1
   fi
+  true >"$stage/placing"
   if [ -n "$mounted" ]; then
     place_in_mount
   elif [ -e "$new" ]; then

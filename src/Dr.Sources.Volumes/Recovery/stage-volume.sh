@@ -59,7 +59,7 @@ fi
 # again without that attribute, which reads the restored files instead of the repository.
 set -- "$source"
 lacking=
-until stock restore "$@" --target "$stage/files" --sparse --verify >/dev/null 2>"$work/errors"; do
+until stock restore "$@" --target "$stage/files" --delete --sparse --verify >/dev/null 2>"$work/errors"; do
   count=$#
   lacking="$lacking $(refused '\(Set\)')"
   for attribute in $(refused '\(Set\|Remove\)'); do

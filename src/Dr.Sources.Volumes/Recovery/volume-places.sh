@@ -16,7 +16,7 @@ if [ "$path" = / ]; then
 fi
 
 # The files are staged on the volume's own file system, so that putting them in place is a rename.
-# $stage holds the restored files in $new, and the markers `staged` and `cleared`. $old gets the files that were there before.
+# $stage holds the restored files in $new, and markers such as `staged` and `cleared`. $old gets the files that were there before.
 if mountpoint -q "$path"; then
   mounted=yes
   stage="$path/.dr-restore-$run"

@@ -2,7 +2,7 @@
 # Precedes each script that runs restic on a node without dr-node, as a restore does.
 # $1: Dr's directory on the node, which has restic
 # $2, $3: the URL of the gateway, and its user
-# Further parameters are left for the script that follows. It gets a private directory $work, and the function `stock`.
+# Further parameters are left for the script that follows. It gets a private directory $work, and the functions below.
 folder=$1 url=$2 user=$3
 shift 3
 
@@ -19,13 +19,11 @@ work="$folder/restic.$$"
 ) || exit 1
 trap 'rm -rf "$work"' EXIT
 
-# stock ARGUMENT...: runs restic, and sets $code to its exit code.
-stock() {
-  unset RESTIC_PASSWORD_FILE RESTIC_PASSWORD_COMMAND RESTIC_REPOSITORY_FILE
-  RESTIC_REPOSITORY=$url RESTIC_PASSWORD=$password RESTIC_REST_USERNAME=$user RESTIC_REST_PASSWORD=$token TMPDIR=$work \
-    "$folder/restic" --cache-dir "$work" --quiet "$@" 3<&- &
+# supervise PROGRAM...: runs it until the input ends, and sets $code to its exit code.
+supervise() {
+  "$@" 3<&- &
   child=$!
-  # If memory runs out, the kernel ends restic first.
+  # If memory runs out, the kernel ends this program first.
   { echo 1000 >"/proc/$child/oom_score_adj"; } 2>/dev/null
   {
     read -r _ <&3
@@ -36,4 +34,15 @@ stock() {
   code=$?
   kill $watcher 2>/dev/null
   return $code
+}
+
+# stock ARGUMENT...: the same for restic.
+stock() {
+  supervise exec_restic "$@"
+}
+
+exec_restic() {
+  unset RESTIC_PASSWORD_FILE RESTIC_PASSWORD_COMMAND RESTIC_REPOSITORY_FILE
+  export RESTIC_REPOSITORY="$url" RESTIC_PASSWORD="$password" RESTIC_REST_USERNAME="$user" RESTIC_REST_PASSWORD="$token" TMPDIR="$work"
+  exec "$folder/restic" --cache-dir "$work" --quiet "$@"
 }

@@ -20,6 +20,8 @@ internal sealed partial class PostgreSqlEngine : DatabaseEngine
 
     public override IEngineCheck Check { get; } = new PostgreSqlCheck();
 
+    public override IServerRecovery Recovery { get; } = new PostgreSqlRecovery();
+
     public override IEnumerable<FoundDatabase> Recognize(FileSamples files) =>
         from directory in files.DirectoriesWith(name => name == Control)
         where Path.GetFileName(directory) == "global"

@@ -1,7 +1,9 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Dr.Errors;
+using Dr.Infrastructure.Hosts;
 using Dr.Sources.Volumes.Databases;
+using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Engines.PostgreSql;
 
@@ -18,6 +20,8 @@ internal sealed partial class PostgreSqlLogin(DatabaseServer server, string vari
          -c "SELECT current_setting('is_superuser'), current_setting('server_version_num'), current_setting('wal_level')" \
          -c "{PostgreSqlSettings.Query}"
         """;
+
+    private static readonly string s_state = $"{Psql} -c {SshCommandLine.Quote(ServerState.Query)}";
 
     // Limits of the server or the role would end the session while restic reads the files.
     private const string Options = "-c statement_timeout=0 -c lock_timeout=0 -c search_path=pg_catalog";
@@ -52,6 +56,9 @@ internal sealed partial class PostgreSqlLogin(DatabaseServer server, string vari
     public DatabaseEngine Engine => server.Engine;
 
     public required IReadOnlyDictionary<string, string> DataSettings { get; init; }
+
+    /// <summary>At the time of the login; null if the server has not reported it.</summary>
+    public ServerState? State { get; init; }
 
     public string Method => $"PostgreSQL {MajorVersion} is copied in backup mode, with its WAL";
 
@@ -90,6 +97,9 @@ internal sealed partial class PostgreSqlLogin(DatabaseServer server, string vari
                     var login = new PostgreSqlLogin(server, variables, int.Parse(number, provider: null))
                     {
                         DataSettings = PostgreSqlSettings.Parse(lines),
+                        State = ServerState.Parse(
+                            (await process.RunAsync(s_state, variables, cancellationToken)).Output
+                        ),
                     };
                     return Checked(login, level);
                 }
@@ -103,6 +113,8 @@ internal sealed partial class PostgreSqlLogin(DatabaseServer server, string vari
             "allow the superuser on the local socket in pg_hba.conf, or give its container POSTGRES_USER and POSTGRES_PASSWORD; its image needs psql"
         );
     }
+
+    public DatabaseMember? MemberAmong(IReadOnlyList<IServerLogin> group) => State?.ToMember();
 
     public async Task<IServerCopy> StartAsync(SessionHost node, CancellationToken cancellationToken) =>
         await PostgreSqlCopy.StartAsync(this, node, cancellationToken);

@@ -78,6 +78,13 @@ internal sealed partial class PostgreSqlSettings
         return values;
     }
 
+    /// <summary>The settings in the lines of a configuration file.</summary>
+    public static IEnumerable<(string Name, string Value)> In(IEnumerable<string> lines) =>
+        from line in lines
+        let setting = Setting().Match(line)
+        where setting.Success
+        select (setting.Groups["name"].Value.ToLowerInvariant(), setting.Groups["value"].Value);
+
     private void ReadFile(string file)
     {
         if (
@@ -89,14 +96,9 @@ internal sealed partial class PostgreSqlSettings
             return;
         }
 
-        foreach (var setting in File.ReadLines(file).Select(line => Setting().Match(line)).Where(line => line.Success))
+        foreach (var (name, value) in In(File.ReadLines(file)))
         {
-            var value = setting.Groups["value"].Value;
-            Take(
-                setting.Groups["name"].Value.ToLowerInvariant(),
-                value,
-                Path.GetFullPath(value, Path.GetDirectoryName(file)!)
-            );
+            Take(name, value, Path.GetFullPath(value, Path.GetDirectoryName(file)!));
         }
     }
 

@@ -1,0 +1,128 @@
+# shellcheck shell=sh
+# Replays all WAL of a staged primary, starts a new timeline at its end, and shuts the cluster down cleanly. Runs in its sandbox.
+# $1: the lowest number that the new timeline may have
+# Prints the timeline, and the position at which it begins.
+timeline=$1
+read -r major <PG_VERSION || exit 1
+umask 077
+
+fail() {
+  echo "$1" >&2
+  exit 1
+}
+
+find_programs() {
+  own=$(command -v postgres)
+  for bin in "${own%/*}" "/usr/lib/postgresql/$major/bin" "/usr/pgsql-$major/bin" "/usr/libexec/postgresql$major" \
+    /usr/local/pgsql/bin /opt/bitnami/postgresql/bin; do
+    case $("$bin/postgres" --version 2>/dev/null) in
+      *") $major"[!0-9]*) [ ! -x "$bin/pg_controldata" ] || return 0 ;;
+    esac
+  done
+  echo "PostgreSQL $major was not found" >&2
+  exit 125
+}
+
+control() {
+  "$bin/pg_controldata" . | sed -n "s/^$1: *//p"
+}
+
+history_of() {
+  printf 'pg_wal/%08X.history' "$1"
+}
+
+# write_history TIMELINE POSITION: lets that timeline branch off the current one.
+write_history() {
+  {
+    [ ! -e "$(history_of "$current")" ] || cat "$(history_of "$current")"
+    printf '%s\t%s\trestored by Dr\n' "$current" "$2"
+  } >"$(history_of "$1")"
+}
+
+# The limits stay those of the source, because its replicas must not have lower ones. No archiver runs in single-user mode, so
+# archive_mode only marks files for the workload's archiver.
+write_settings() {
+  printf '%s\n' \
+    "data_directory = '$PWD'" \
+    "wal_level = $(control 'wal_level setting')" \
+    "wal_log_hints = $(control 'wal_log_hints setting')" \
+    "track_commit_timestamp = $(control 'track_commit_timestamp setting')" \
+    "max_connections = $(control 'max_connections setting')" \
+    "max_worker_processes = $(control 'max_worker_processes setting')" \
+    "max_wal_senders = $(control 'max_wal_senders setting')" \
+    "max_prepared_transactions = $(control 'max_prepared_xacts setting')" \
+    "max_locks_per_transaction = $(control 'max_locks_per_xact setting')" \
+    "max_replication_slots = 1000" \
+    "min_wal_size = 2GB" \
+    "max_wal_size = 2GB" \
+    "wal_recycle = off" \
+    "fsync = off" \
+    "hot_standby = off" \
+    "archive_mode = on" \
+    "restore_command = 'exit 1'" \
+    "recovery_target_timeline = $((timeline - 1))" \
+    "log_line_prefix = ''"
+  if [ "$major" -ge 18 ]; then
+    printf '%s\n' 'max_active_replication_origins = 1000' 'io_method = sync'
+  fi
+}
+
+# The source has archived its own timelines, and may have continued their last segment.
+mark_archived() {
+  own=$(printf %08X "$timeline")
+  for file in pg_wal/[0-9A-F]*; do
+    case ${file#*/} in
+      "$own"*) ;;
+      *)
+        rm -f "pg_wal/archive_status/${file#*/}.ready"
+        true >"pg_wal/archive_status/${file#*/}.done"
+        ;;
+    esac
+  done
+}
+
+[ "${major%.*}" -ge 12 ] || fail "Dr recovers PostgreSQL 12 and later, and this is $major"
+find_programs
+set -e
+[ ! -e standby.signal ] || fail 'it became a replica during the backup'
+for entry in pg_wal pg_tblspc/*; do
+  [ -d "$entry" ] || [ ! -L "$entry" ] || fail "the point does not say on which volume its $entry is"
+done
+
+# Such a server has neither an archive nor a replica, and cannot start a timeline.
+if [ "$(control 'wal_level setting')" = minimal ]; then
+  exit
+fi
+
+current=$(control "Latest checkpoint's TimeLineID")
+promoted=$(control "Min recovery ending loc's timeline")
+[ "$promoted" -le "$current" ] || current=$promoted
+for file in pg_wal/[0-9A-F]*.history; do
+  name=${file#*/}
+  if [ -e "$file" ] && [ $((0x${name%.*})) -gt "$current" ] && [ $((0x${name%.*} + 2)) -gt "$timeline" ]; then
+    timeline=$((0x${name%.*} + 2))
+  fi
+done
+[ "$timeline" -gt "$current" ] || timeline=$((current + 1))
+
+# PostgreSQL takes the number after its target timeline. That target is one which begins at a position that is never reached.
+[ $((timeline - 1)) = "$current" ] || write_history $((timeline - 1)) FFFFFFFF/0
+write_settings >/tmp/postgresql.conf
+chmod g-w,o= .
+rm -f postmaster.pid
+[ ! -e postgresql.auto.conf ] || mv postgresql.auto.conf .dr-auto.conf
+true >recovery.signal
+
+# The server also shuts down cleanly if it cannot open the database, for example without its locale. Its control file has the result.
+"$bin/postgres" --single -c config_file=/tmp/postgresql.conf template1 </dev/null >/dev/null 2>/tmp/log || true
+if [ "$(control 'Database cluster state') $(control "Latest checkpoint's TimeLineID")" != "shut down $timeline" ]; then
+  fail "$(grep -m 1 -E '^(PANIC|FATAL)' /tmp/log || echo 'the server has ended unexpectedly')"
+fi
+
+position=$(tail -n 1 "$(history_of "$timeline")" | cut -f 2)
+write_history "$timeline" "$position"
+[ $((timeline - 1)) = "$current" ] || rm "$(history_of $((timeline - 1)))"
+[ ! -e .dr-auto.conf ] || mv .dr-auto.conf postgresql.auto.conf
+rm -f backup_label.old
+mark_archived
+echo "$timeline $position"

@@ -1,0 +1,59 @@
+using System.Text.Json.Serialization;
+using Dr.Sources.Volumes.Format;
+
+namespace Dr.Sources.Volumes.Planning;
+
+/// <summary>A database of which a run restores at least one server.</summary>
+/// <param name="Servers">All that the point has. The others get the data of the first.</param>
+public sealed record PlannedDatabase(IReadOnlyList<PlannedServer> Servers)
+{
+    /// <summary>The highest timeline that any point has recorded for it; 0 if none has.</summary>
+    public long LastTimeline { get; init; }
+
+    /// <summary>When the newest point that has it was captured.</summary>
+    public DateTimeOffset LastSeen { get; init; }
+
+    /// <summary>Null unless it seems to have members that are not among its servers. Otherwise it says which.</summary>
+    public string? OtherMembers { get; init; }
+
+    [JsonIgnore]
+    public PlannedServer First => Servers[0];
+
+    [JsonIgnore]
+    public string Name => $"{First.Name}:/{First.Database.Path}";
+
+    [JsonIgnore]
+    public string Engine => First.Database.Engine;
+
+    /// <summary>In the target.</summary>
+    [JsonIgnore]
+    public string Namespace => First.Claim.Split('/')[0];
+
+    [JsonIgnore]
+    public bool IsClone =>
+        !First.Name.StartsWith($"{VolumeSnapshot.Unbound}/", StringComparison.Ordinal)
+        && Namespace != First.Name.Split('/')[0];
+
+    /// <summary>As the point names them.</summary>
+    [JsonIgnore]
+    public IEnumerable<string> Volumes => Servers.SelectMany(server => server.Volumes).Distinct();
+}
+
+/// <param name="Name">Of the volume with its data directory, in the point.</param>
+/// <param name="Claim">The same in the target, as <c>NAMESPACE/CLAIM</c>.</param>
+/// <param name="Database">It has a <see cref="SnapshotDatabase.Member"/>.</param>
+public sealed record PlannedServer(string Name, string Claim, SnapshotDatabase Database)
+{
+    /// <summary>Of the pod that it had at the backup; null if that is unknown.</summary>
+    public PodPlacement? Placement { get; init; }
+
+    /// <summary>Of the workloads that use its claim, as far as they are known.</summary>
+    public IReadOnlyList<string> Images { get; init; } = [];
+
+    [JsonIgnore]
+    public DatabaseMember Member => Database.Member!;
+
+    /// <summary>As the point names them.</summary>
+    [JsonIgnore]
+    public IEnumerable<string> Volumes => (Database.Parts ?? []).Select(part => part.Claim).Prepend(Name).Distinct();
+}

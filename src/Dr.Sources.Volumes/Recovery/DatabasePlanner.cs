@@ -1,0 +1,214 @@
+using System.Collections.Concurrent;
+using Dr.Errors;
+using Dr.Findings;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.Wording;
+using Dr.Modules.Restores;
+using Dr.Recovery;
+using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Databases;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Planning;
+using Dr.Sources.Volumes.Restic;
+
+namespace Dr.Sources.Volumes.Recovery;
+
+/// <summary>Adds the databases on the restored volumes to a plan, each with all its members. Changes nothing.</summary>
+internal sealed class DatabasePlanner(
+    EngineCatalog engines,
+    PointRepositories repositories,
+    RestorePlan plan,
+    VolumesRestorePlan volumes
+)
+{
+    private const int VolumesAtOnce = 4;
+
+    private readonly ConcurrentQueue<Finding> _warnings = new();
+
+    /// <summary>By volume of the point: its claim in the target.</summary>
+    private readonly Dictionary<string, string> _claims = volumes
+        .Targets.Select(target => (target.Snapshot.Name, target.Claim ?? target.Snapshot.Name))
+        .Concat(volumes.Fills.Select(fill => (fill.Snapshot.Name, fill.Claim)))
+        .ToDictionary();
+
+    /// <param name="captured">All volumes of the point.</param>
+    /// <param name="newer">Those of later points.</param>
+    public async Task<VolumesRestorePlan> AddAsync(
+        IReadOnlyList<VolumeSnapshot> captured,
+        IEnumerable<VolumeSnapshot> newer,
+        TargetApi api,
+        CancellationToken cancellationToken
+    )
+    {
+        var groups = DatabaseGroups.Of(await IdentifyAsync(captured, cancellationToken));
+        var planned = groups.FindAll(group =>
+            group.Exists(server => IsInTarget(server.Snapshot) && HasRecovery(server.Database))
+        );
+        if (planned.Count == 0)
+        {
+            return volumes with { Warnings = [.. volumes.Warnings, .. _warnings] };
+        }
+
+        var all = groups.SelectMany(group => group).ToList();
+        List<StoredServer> known = [.. all, .. StoredServer.In(newer)];
+        using var client = volumes.IsRebuild ? null : await api.ConnectAsync(cancellationToken);
+        var databases = new List<PlannedDatabase>();
+        foreach (var group in planned)
+        {
+            var related = known.FindAll(group[0].IsRelatedTo);
+            var database = new PlannedDatabase(group.ConvertAll(server => ServerOf(server, group)))
+            {
+                LastTimeline = related.Max(server => server.Member.Timeline) ?? 0,
+                LastSeen = related.Max(server => server.Snapshot.CapturedAt),
+                OtherMembers = FindOtherMembers(group, all),
+            };
+            databases.Add(
+                client is null ? database : await CompareAsync(database, captured, client, cancellationToken)
+            );
+        }
+
+        return volumes with
+        {
+            Databases = databases,
+            Warnings = [.. volumes.Warnings, .. _warnings],
+        };
+    }
+
+    private static string NamespaceOf(string claim) => claim.Split('/')[0];
+
+    private static string? FindOtherMembers(List<StoredServer> group, List<StoredServer> all)
+    {
+        var first = group[0];
+        if (
+            first.Member.Role == MemberRole.Replica
+            && all.Find(other => other.IsRelatedTo(first) && other.Member.Role != MemberRole.Replica) is { } primary
+        )
+        {
+            return $"is a replica, and Dr cannot determine whether it was following {primary.Snapshot.Name}";
+        }
+
+        var unknown =
+            group.Where(server => server.IsCurrent).Sum(server => server.Member.Followers) - (group.Count - 1);
+        return unknown > 0 ? $"had {HumanText.Count(unknown, "replica")} that Dr cannot set back with it" : null;
+    }
+
+    private bool IsInTarget(VolumeSnapshot snapshot) =>
+        _claims.ContainsKey(snapshot.Name) || volumes.Reattached.Contains(snapshot.Volume);
+
+    private bool HasRecovery(SnapshotDatabase database) =>
+        database.PartOf is null && engines.Named(database.Engine).Recovery is not null;
+
+    // A member that is not restored would be in the namespace of the others.
+    private PlannedServer ServerOf(StoredServer server, List<StoredServer> group)
+    {
+        var name = server.Snapshot.Name;
+        var restored = group
+            .Select(other => _claims.GetValueOrDefault(other.Snapshot.Name))
+            .OfType<string>()
+            .FirstOrDefault(name);
+        var claim = _claims.GetValueOrDefault(name, $"{NamespaceOf(restored)}/{name.Split('/')[1]}");
+        return new(name, claim, server.Database) { Placement = server.Snapshot.Placement };
+    }
+
+    /// <summary>Adds what a running cluster shows: the images of its workloads, and claims of further members.</summary>
+    private async Task<PlannedDatabase> CompareAsync(
+        PlannedDatabase database,
+        IReadOnlyList<VolumeSnapshot> captured,
+        ApiClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        var space = database.Namespace;
+        var workloads = await ClaimWorkloads.ReadAsync(client, space, cancellationToken);
+        var claims = await new ObjectList(client, ApiTypes.Claims, space).SelectAsync(
+            claim => $"{space}/{claim.TextAt("metadata", "name")}",
+            cancellationToken
+        );
+        var added = claims
+            .Except(captured.Select(snapshot => snapshot.Name))
+            .Where(claim => database.Servers.Any(server => DatabaseGroups.AreSiblings(server.Name, claim)))
+            .ToList();
+        return database with
+        {
+            Servers = [.. database.Servers.Select(server => server with { Images = ImagesOf(server, workloads) })],
+            OtherMembers =
+                added.Count > 0
+                    ? $"may have a replica on {string.Join(", ", added)}, which the point lacks"
+                    : database.OtherMembers,
+        };
+    }
+
+    private List<string> ImagesOf(PlannedServer server, ClaimWorkloads workloads)
+    {
+        var stored = plan.Claims?.FirstOrDefault(claim => claim.Name == server.Claim)?.Images ?? [];
+        return [.. stored.Union(workloads.ImagesOf(server.Claim)).Select(ClaimWorkloads.FullNameOf)];
+    }
+
+    /// <summary>The snapshots of the namespaces with restored servers. A server that the backup has not asked gets its role from its files.</summary>
+    private async Task<List<VolumeSnapshot>> IdentifyAsync(
+        IReadOnlyList<VolumeSnapshot> captured,
+        CancellationToken cancellationToken
+    )
+    {
+        var candidates = captured
+            .Where(snapshot => snapshot is { IgnoresDatabases: false, Consistency: not Consistency.Hook })
+            .Where(snapshot => snapshot.Databases?.Any(HasRecovery) == true)
+            .GroupBy(snapshot => NamespaceOf(snapshot.Name))
+            .Where(space => space.Any(IsInTarget))
+            .SelectMany(space => space);
+        var snapshots = new List<VolumeSnapshot>();
+        foreach (var chunk in candidates.Chunk(VolumesAtOnce))
+        {
+            snapshots.AddRange(
+                await Task.WhenAll(chunk.Select(snapshot => IdentifyAsync(snapshot, cancellationToken)))
+            );
+        }
+
+        return snapshots;
+    }
+
+    private async Task<VolumeSnapshot> IdentifyAsync(VolumeSnapshot snapshot, CancellationToken cancellationToken)
+    {
+        // An idle directory beside a running server is a copy, or what an upgrade has left.
+        var databases = snapshot.Databases!.Where(HasRecovery).ToList();
+        if (databases.Exists(database => database.Consistency != Consistency.Unchanged))
+        {
+            databases.RemoveAll(database => database is { Consistency: Consistency.Unchanged, Member: null });
+        }
+
+        var identified = new List<SnapshotDatabase>();
+        foreach (var database in databases)
+        {
+            identified.Add(
+                database with
+                {
+                    Member = database.Member ?? await ReadMemberAsync(snapshot, database, cancellationToken),
+                }
+            );
+        }
+
+        return snapshot with
+        {
+            Databases = identified,
+        };
+    }
+
+    private async Task<DatabaseMember?> ReadMemberAsync(
+        VolumeSnapshot snapshot,
+        SnapshotDatabase database,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            var data = new StoredDirectory(await repositories.OpenAsync(snapshot), snapshot, database);
+            return await engines.Named(database.Engine).Recovery!.IdentifyAsync(data, cancellationToken);
+        }
+        // One damaged snapshot must not prevent the rebuild of a cluster.
+        catch (DrException exception) when (volumes.IsRebuild || !IsInTarget(snapshot))
+        {
+            _warnings.Enqueue(Finding.Of(Severity.Warning, Codes.Volumes.NotRecovered, snapshot.Name, exception));
+            return null;
+        }
+    }
+}
