@@ -114,9 +114,9 @@ rm -f postmaster.pid
 true >recovery.signal
 
 # The server also shuts down cleanly if it cannot open the database, for example without its locale. Its control file has the result.
-"$bin/postgres" --single -c config_file=/tmp/postgresql.conf template1 </dev/null >/dev/null 2>/tmp/log || true
+"$bin/postgres" --single -D /tmp template1 </dev/null >/dev/null 2>/tmp/log || true
 if [ "$(control 'Database cluster state') $(control "Latest checkpoint's TimeLineID")" != "shut down $timeline" ]; then
-  fail "$(grep -m 1 -E '^(PANIC|FATAL)' /tmp/log || echo 'the server has ended unexpectedly')"
+  fail "$(grep -m 1 -E '^(PANIC|FATAL)' /tmp/log || echo "the server has ended after: $(tail -n 1 /tmp/log)")"
 fi
 
 position=$(tail -n 1 "$(history_of "$timeline")" | cut -f 2)
