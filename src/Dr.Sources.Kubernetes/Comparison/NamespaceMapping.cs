@@ -58,6 +58,7 @@ public sealed partial class NamespaceMapping(
             content.ListAt("subjects").OfType<JsonObject>().ToList().ForEach(RenameSubject);
         }
 
+        PodAddresses.Remove(name, content);
         Setting.In(name.Type, content).ForEach(setting => setting.Redirect(clones ?? []));
         return mapped;
     }

@@ -39,8 +39,13 @@ public static class RestoreRules
         "A CSI volume snapshot that is created again takes a new snapshot under the old name, or may delete the old one with it."
     );
 
+    public static readonly LeftOutRule OperatorService = new(
+        "operator-service",
+        "CloudNativePG creates the services of a Cluster, and deletes those that exist before the Cluster does."
+    );
+
     public static IReadOnlyList<LeftOutRule> All { get; } =
-    [NotSelected, ServersOwn, Finished, Order, LostVolume, VolumeSnapshot];
+    [NotSelected, ServersOwn, Finished, Order, LostVolume, VolumeSnapshot, OperatorService];
 
     // Their operators read completion from the status, and a newly created object has none.
     private static readonly HashSet<string> s_orders =
@@ -62,6 +67,12 @@ public static class RestoreRules
     ];
 
     /// <summary>Null if the object is restored, provided that it is selected.</summary>
+    public static LeftOutRule? Why(ObjectName name, IndexEntry entry, ObjectsInventory inventory) =>
+        name.Type == ApiTypes.Services && entry.Owners.Any(CloudNativePg.IsCluster)
+            ? OperatorService
+            : Why(name, entry.Finished, inventory);
+
+    /// <summary>The same, regardless of its owners.</summary>
     /// <param name="isFinished">From the index.</param>
     public static LeftOutRule? Why(ObjectName name, bool isFinished, ObjectsInventory inventory) =>
         IsServersOwn(name) ? ServersOwn
@@ -87,6 +98,7 @@ public static class RestoreRules
         : code == Order.Code ? "that would start an operation"
         : code == LostVolume.Code ? "of lost volumes"
         : code == VolumeSnapshot.Code ? "of volume snapshots"
+        : code == OperatorService.Code ? "that an operator creates"
         : $"({code})";
 
     /// <summary>Whether every cluster creates this object itself. It is updated to the captured state even if existing objects are kept.</summary>

@@ -56,6 +56,11 @@ public sealed record SelectionPlan(int Objects)
 
     /// <summary>Copies of Services whose external addresses stay with their originals.</summary>
     public IReadOnlyList<string> NoExternalAddress { get; init; } = [];
+
+    /// <param name="name">Of a selected object.</param>
+    internal bool Writes(ObjectName name, ObjectsInventory inventory) =>
+        !Colliding.Contains($"{name}")
+        && (inventory.Existing != ExistingMode.Keep || Missing?.Contains($"{name}") != false);
 }
 
 /// <param name="Objects">How many of the restored objects it manages.</param>

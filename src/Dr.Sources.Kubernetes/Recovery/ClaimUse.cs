@@ -12,6 +12,23 @@ internal static class ClaimUse
     public static bool Any(JsonObject content, IReadOnlySet<string> claims) =>
         NamesIn(content).Any(claim => claims.Contains($"{content.TextAt("metadata", "namespace")}/{claim}"));
 
+    /// <summary>The claims that it names, and what those of its templates start with, whatever its number of replicas.</summary>
+    public static IEnumerable<string> NamesAndPrefixesIn(JsonObject content) =>
+        PodSpecs
+            .In(content)
+            .SelectMany(pod => pod.Spec.ListAt("volumes"))
+            .Select(volume => volume.TextAt("persistentVolumeClaim", "claimName"))
+            .OfType<string>()
+            .Concat(
+                content
+                    .ListAt("spec", "volumeClaimTemplates")
+                    .Select(template => $"{template.TextAt("metadata", "name")}-{content.TextAt("metadata", "name")}-")
+            );
+
+    /// <summary>The entries of <see cref="NamesAndPrefixesIn"/> that match a claim.</summary>
+    public static IEnumerable<string> NameAndPrefixOf(string claim) =>
+        claim.TrimEnd([.. "0123456789"]) is [.., '-'] prefix ? [claim, prefix] : [claim];
+
     public static IEnumerable<string> NamesIn(JsonObject content)
     {
         if (PodSpecs.In(content).FirstOrDefault().Spec is not { } pod)

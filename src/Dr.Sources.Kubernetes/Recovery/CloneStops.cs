@@ -37,8 +37,7 @@ internal sealed class CloneStops(IReadOnlyList<SelectedObject> copies, Version s
         )
         {
             var users = copies.Where(item =>
-                item.Name.Namespace == claim.Name.Namespace
-                && (ClaimUse.NamesIn(item.Content!).Contains(claim.Name.Name) || Controls(item, claim))
+                item.Name.Namespace == claim.Name.Namespace && (Uses(item, claim.Name.Name) || Controls(item, claim))
             );
             foreach (var user in users)
             {
@@ -93,7 +92,18 @@ internal sealed class CloneStops(IReadOnlyList<SelectedObject> copies, Version s
         }
     }
 
+    // An operator may scale its StatefulSet up.
+    private static bool Uses(SelectedObject item, string claim) =>
+        item.Owners.Count > 0
+            ? ClaimUse.NamesAndPrefixesIn(item.Content!).Intersect(ClaimUse.NameAndPrefixOf(claim)).Any()
+            : ClaimUse.NamesIn(item.Content!).Contains(claim);
+
+    // By default, Zalando's operator marks its objects only with a label.
     private static bool Controls(SelectedObject controller, SelectedObject item) =>
         item.Owners.Any(owner => (owner.Kind, owner.Name) == (controller.Name.Type.Kind, controller.Name.Name))
+        || (
+            controller.Name.Type.Name == "postgresqls.acid.zalan.do"
+            && item.Content.Label("cluster-name") == controller.Name.Name
+        )
         || controller.Content.TextAt("spec", "scaleTargetRef", "name") == item.Name.Name;
 }

@@ -31,6 +31,7 @@ internal sealed class CloneSurvey(ApiClient client, ObjectsInventory inventory, 
         var services = selected
             .All.Select(item => item.Captured)
             .Where(name => name.Type == ApiTypes.Services)
+            .Concat(selected.OperatorServices)
             .Union(live.Select(service => service.Name))
             .ToLookup(name => name.Namespace, name => name.Name);
         return
@@ -63,11 +64,18 @@ internal sealed class CloneSurvey(ApiClient client, ObjectsInventory inventory, 
 
         // An operator acts on a custom resource, so that counts as a workload.
         foreach (
-            var item in copies.Where(item => IsWritten(plan, item) && (HasPods(item) || !item.Name.Type.IsKubernetes))
+            var item in copies.Where(item =>
+                plan.Writes(item.Name, inventory) && (HasPods(item) || !item.Name.Type.IsKubernetes)
+            )
         )
         {
             var danger = await FindDangerAsync(links, item, cancellationToken) ?? (HasPods(item) ? alias : null);
-            if (danger is not null && inventory.Clones![0].IsBeside)
+            // Another cluster can reach the archive too.
+            if (new WalArchiving(FindStored).Inspect(item.Name, item.Content!) is { } archive)
+            {
+                stops.Stop(item, archive);
+            }
+            else if (danger is not null && inventory.Clones![0].IsBeside)
             {
                 stops.Stop(item, danger);
             }
@@ -133,8 +141,8 @@ internal sealed class CloneSurvey(ApiClient client, ObjectsInventory inventory, 
             == holder.Name
         select variable.TextAt("name")!;
 
-    private bool IsWritten(SelectionPlan plan, SelectedObject item) =>
-        inventory.Existing != ExistingMode.Keep || plan.Missing?.Contains($"{item.Name}") != false;
+    private JsonObject? FindStored(ObjectName name) =>
+        selected.All.Concat(selected.OtherSecrets).FirstOrDefault(item => item.Name == name)?.Content;
 
     private async Task<Dictionary<string, ObjectName>> FindOtherServicesAsync(CancellationToken cancellationToken)
     {

@@ -51,6 +51,12 @@ internal sealed class ObjectExamination(
 
         var owners = OwnerReference.Of(found);
         Stripping.Strip(type, found);
+        if (PatroniRecords.Include(one.Name, wanted) || PatroniRecords.Include(one.Name, found))
+        {
+            PatroniRecords.RemoveState(wanted);
+            PatroniRecords.RemoveState(found);
+        }
+
         var differences = ObjectComparison.Between(type, wanted, found, schemas.Of(type));
         if (one.Owners.Count > 0 && !_unlinked.Contains($"{one.Name}"))
         {
@@ -122,7 +128,8 @@ internal sealed class ObjectExamination(
     private static IEnumerable<FieldDifference> Owners(StagedObject one, IReadOnlyList<OwnerReference> found) =>
         one
             .Owners.Where(owner =>
-                !found.Any(other =>
+                !CloudNativePg.Adopts(owner, one.Name)
+                && !found.Any(other =>
                     (other.Kind, other.Name, other.Controller, other.BlockOwnerDeletion)
                     == (owner.Kind, owner.Name, owner.Controller, owner.BlockOwnerDeletion)
                 )

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Kubernetes.Comparison;
+using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.Sources.Kubernetes.Recovery;
@@ -183,7 +184,7 @@ internal sealed class ObjectLoad(
             tally.Report(inspection.Finding);
         }
 
-        if (one.Owners.Count > 0 && !one.IsRelinked)
+        if (one.IsLinkedWhenWritten)
         {
             await LinkAsync(one, content["metadata"]!.AsObject(), tally, cancellationToken);
         }
@@ -268,7 +269,7 @@ internal sealed class ObjectLoad(
             metadata["ownerReferences"] = references;
         }
 
-        if (missing.Count > 0)
+        if (missing.Any(owner => !CloudNativePg.Adopts(owner, one.Name)))
         {
             tally.Unlink(one.Name, missing);
         }

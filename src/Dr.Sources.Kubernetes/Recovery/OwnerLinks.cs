@@ -25,7 +25,7 @@ internal sealed class OwnerLinks(ApiClient client, TypeMatch types, IReadOnlyLis
         }
     }
 
-    /// <summary>The owner references for the target. Missing owners are returned separately.</summary>
+    /// <summary>The owner references for the target. Owners that are missing, or that have yet to adopt it, are returned separately.</summary>
     public async Task<(JsonArray References, IReadOnlyList<OwnerReference> Missing)> ForAsync(
         StagedObject one,
         CancellationToken cancellationToken
@@ -63,6 +63,16 @@ internal sealed class OwnerLinks(ApiClient client, TypeMatch types, IReadOnlyLis
         }
 
         var space = type.IsNamespaced ? name.Namespace : null;
+        if (
+            CloudNativePg.Adopts(owner, name)
+            && !CloudNativePg.IsInitialized(
+                await client.FindAsync(new ObjectName(type, space, owner.Name), cancellationToken)
+            )
+        )
+        {
+            return null;
+        }
+
         var need = new ObjectNeed(owner.Group, owner.Kind, space, owner.Name);
         if (!_uids.TryGetValue(need, out var uid))
         {

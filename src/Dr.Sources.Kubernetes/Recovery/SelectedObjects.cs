@@ -35,6 +35,11 @@ internal sealed class SelectedObjects(ObjectsInventory inventory, DecodedObjects
 
     public Reconcilers Reconcilers { get; } = new();
 
+    public ClaimUsers ClaimUsers { get; } = new();
+
+    /// <summary>As captured: the selected Services that are left to an operator.</summary>
+    public List<ObjectName> OperatorServices { get; } = [];
+
     /// <summary>Whether any of them is read from the export, because an aggregated API has stored it.</summary>
     public bool HasExported { get; private set; }
 
@@ -53,9 +58,13 @@ internal sealed class SelectedObjects(ObjectsInventory inventory, DecodedObjects
             {
                 _others.Add(stored.Name);
             }
-            else if (RestoreRules.Why(stored.Name, stored.Entry.Finished, inventory) is { } rule)
+            else if (RestoreRules.Why(stored.Name, stored.Entry, inventory) is { } rule)
             {
                 _leftOut ??= (stored.Name, rule);
+                if (rule == RestoreRules.OperatorService)
+                {
+                    OperatorServices.Add(stored.Name);
+                }
             }
             else
             {
@@ -137,6 +146,7 @@ internal sealed class SelectedObjects(ObjectsInventory inventory, DecodedObjects
         _unmatched.ExceptWith(_selection.SelectorsOf(name, content));
         var mapped = _mapping.Of(name);
         Reconcilers.Note(name, decoded?.Find(mapped) ?? content, owners);
+        ClaimUsers.Note(mapped, content, owners);
         var isNeeded = mapped != name || name.Type == ApiTypes.Claims || name.Type == ApiTypes.Services;
         All.Add(new SelectedObject(name, mapped, isNeeded ? content : null) { Owners = owners });
     }

@@ -231,7 +231,8 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
         var claims = new List<PlannedClaim>();
         foreach (var claim in selected.All.Where(item => item.Name.Type == ApiTypes.Claims))
         {
-            claims.Add(await planner.PlanAsync(claim, cancellationToken));
+            var planned = await planner.PlanAsync(claim, cancellationToken);
+            claims.Add(selected.ClaimUsers.AddTo(planned, claim, name => selection.Writes(name, inventory)));
         }
 
         return (

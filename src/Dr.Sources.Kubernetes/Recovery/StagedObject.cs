@@ -23,6 +23,10 @@ public sealed record StagedObject(
     /// <summary>It existed before the run, and is not an object that every cluster creates itself.</summary>
     public bool WasThere { get; set; }
 
+    /// <summary>A claim must not leave its CloudNativePG Cluster even briefly, because the operator would replace its instance.</summary>
+    internal bool IsLinkedWhenWritten =>
+        IsRelinked ? Owners is [var owner] && CloudNativePg.Adopts(owner, Name) : Owners.Count > 0;
+
     /// <summary>Whether the inventory leaves the existing object unchanged.</summary>
     public bool IsKept(ObjectsInventory inventory) => WasThere && inventory.Existing == ExistingMode.Keep;
 

@@ -108,7 +108,7 @@ internal sealed class StagedObjectsWriter(ObjectsInventory inventory)
         var entry = stored.Entry;
         var name = stored.Name;
         var isTemplate = Changes.IsTemplate(stored.Name);
-        var why = isTemplate ? null : RestoreRules.Why(name, entry.Finished, inventory);
+        var why = isTemplate ? null : RestoreRules.Why(name, entry, inventory);
         if (
             Changes.IsOmitted(name)
             || !(isTemplate || ObjectSelection.BringsAlong(name) || stored.IsIn(_selection, null))

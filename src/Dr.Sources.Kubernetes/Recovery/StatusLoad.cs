@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Kubernetes.Archive;
+using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.Sources.Kubernetes.Recovery;
@@ -48,7 +49,11 @@ internal sealed class StatusLoad(ApiClient client, TypeMatch types, StagedObject
         CancellationToken cancellationToken
     )
     {
-        if (one.IsKept(inventory) || types.For(one.Name) is not { } name)
+        if (
+            one.IsKept(inventory)
+            || one.Name.Type.Name == CloudNativePg.Clusters
+            || types.For(one.Name) is not { } name
+        )
         {
             return;
         }

@@ -116,6 +116,7 @@ internal sealed class StoredStatus(
         if (
             inventory.NamespaceMapping is not null
             || (name.Type.IsKubernetes && name.Type.Name != Jobs)
+            || name.Type.Name == CloudNativePg.Clusters
             || decoded.Find(name) is not { } stored
         )
         {
