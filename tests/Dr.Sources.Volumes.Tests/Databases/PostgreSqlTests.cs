@@ -90,9 +90,9 @@ public sealed class PostgreSqlTests(SharedApiServer servers) : IAsyncLifetime
         );
 
         await replica.KillAsync();
-        await primary.LoseAndRestoreAsync("data");
+        await primary.LoseAndRestoreAsync("data", "replica");
         await AssertPostgresWorksAsync(primary);
-        await replica.LoseAndRestoreAsync("replica");
+        await replica.DockerAsync("start");
         const string Sum = "'SELECT sum(abalance) FROM pgbench_accounts'";
         await replica.UntilAsync(
             $"[ $(PGPASSWORD=$(cat /primary/password) psql -h /tmp -U owner -d postgres -XAtc {Sum}) = {await primary.RunAsync($"{Psql} {Sum}")} ]"
