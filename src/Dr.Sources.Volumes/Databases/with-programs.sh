@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Follows stock-restic.sh. Provides the programs of a database, and runs a command with $programs and $server for make-sandbox.sh.
 # $1: where they are: `snapshot`, `image` or `node`
-# $2: the id of that snapshot, or the name of that image. It is not pulled.
+# $2: the id of that snapshot, or the name of that image
 # $3: the path of the server's program, if it is known
 # Further parameters are the command. The exit code 125 means that the programs cannot be had.
 # shellcheck disable=SC2154 # the variables come from stock-restic.sh
@@ -14,6 +14,8 @@ unpack_image() {
     export CONTAINERD_ADDRESS=/run/k3s/containerd/containerd.sock
   fi
   mkdir -m 755 "$programs"
+  # crictl pulls as the kubelet will, through the node's mirrors.
+  ctr -n k8s.io images list --quiet | grep -qxF -- "$name" || supervise timeout 600 crictl pull -- "$name"
   if ctr -n k8s.io images mount "$name" "$programs"; then
     trap 'ctr -n k8s.io images unmount --rm "$programs" >/dev/null 2>&1; rm -rf "$work"' EXIT
     return

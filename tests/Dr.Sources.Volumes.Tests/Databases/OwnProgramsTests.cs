@@ -38,7 +38,8 @@ public sealed class OwnProgramsTests(SharedApiServer servers) : IAsyncLifetime
             open(OUTSIDE "/signing.key", O_RDONLY) >= 0, creat(OUTSIDE "/new", 0600) >= 0,
             !connect(socket(AF_INET, SOCK_STREAM, 0), (void *)&tcp, sizeof tcp),
             !connect(socket(AF_UNIX, SOCK_STREAM, 0), (void *)&local, sizeof local));
-          return strcmp(words[1], "--version") != 0;
+          puts("postgres (PostgreSQL) 17.0");
+            return strcmp(words[1], "--version") != 0;
         }
         """;
 
@@ -149,8 +150,15 @@ public sealed class OwnProgramsTests(SharedApiServer servers) : IAsyncLifetime
             await _lab.BackUpAsync();
 
             var finding = (await _lab.ProveAsync(3)).FindingAbout("data:/pg");
+            await server.KillAsync();
+            var restore = await _lab.RestoreAsync(3, "data");
 
             Assert.Contains("user 65534, inside 1, key 0, write 0, tcp 0, unix 0", finding, StringComparison.Ordinal);
+            Assert.Contains(
+                "user 65534, inside 1, key 0, write 0, tcp 0, unix 0",
+                restore.Out,
+                StringComparison.Ordinal
+            );
             Assert.False(tcp.Pending() || File.Exists($"{outside}/new"));
             Assert.EndsWith(
                 "key 1, write 1, tcp 1, unix 1",
