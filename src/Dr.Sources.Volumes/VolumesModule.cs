@@ -246,7 +246,7 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
     }
 
     public IEnumerable<ProofRow> DatabasesIn(Manifest manifest) =>
-        StoredDatabase.Of(VolumesFacts.Of(manifest), Engines).Select(database => database.Row);
+        StoredDatabase.RowsOf(VolumesFacts.Of(manifest), Engines);
 
     public async Task<ProvenItems?> ProveDatabasesAsync(
         ProofContext context,

@@ -119,16 +119,11 @@ public sealed class StatusCommand : DrCommand
             );
         }
 
-        facts.AddRange(
-            summary
-                .Databases.Take(MaxDatabases)
-                .Select(database =>
-                    (database.Name, $"{database.DescribeEngine()}, {database.Copy}; {database.DescribeChecks()}")
-                )
-        );
-        if (summary.Databases.Count > MaxDatabases)
+        var databases = ListedDatabase.Of(summary.Databases);
+        facts.AddRange(databases.Take(MaxDatabases).SelectMany(database => database.ToLines()));
+        if (databases.Count > MaxDatabases)
         {
-            facts.Add(("more databases", $"{summary.Databases.Count - MaxDatabases}; --json lists all"));
+            facts.Add(("more databases", $"{databases.Count - MaxDatabases}; --json lists all"));
         }
 
         console.Facts(facts);

@@ -44,6 +44,7 @@ public sealed class DatabaseHistory
         return new DatabaseStatus(name, database.Database.Engine, database.Database.Copy)
         {
             Version = database.Database.Version,
+            Member = database.Database.Member,
             LastPassed = CheckOf(results.Find(result => result.Row.State == SourceProofState.Compared).Proof),
             Failure = results is [{ Row.State: SourceProofState.Failed } last, ..] ? CheckOf(last.Proof) : null,
             Remark = _rows[name].FirstOrDefault().Row is { State: not SourceProofState.Compared } newest
@@ -87,6 +88,9 @@ public sealed record DatabaseStatus(string Name, string Engine, string Copy)
 {
     /// <inheritdoc cref="DatabaseFacts.Version"/>
     public string? Version { get; init; }
+
+    /// <inheritdoc cref="DatabaseFacts.Member"/>
+    public DatabaseMembership? Member { get; init; }
 
     /// <summary>The newest point in which it passed its check; null if there is none.</summary>
     public DatabaseCheckTime? LastPassed { get; init; }

@@ -37,8 +37,15 @@ public sealed record DatabaseFacts(string Engine, string Copy)
     /// <summary>Null if it was checked or is exempt, or if the release did not record it.</summary>
     public CheckObstacle? Obstacle { get; init; }
 
+    /// <summary>Null unless it is one of several members of a replicated database. A proof does not record it.</summary>
+    public DatabaseMembership? Member { get; init; }
+
     public override string ToString() => $"{Engine} {Version}".TrimEnd();
 }
+
+/// <param name="Of">The name of the replicated database: that of its primary, or else of its first peer.</param>
+/// <param name="Role">At the backup: <c>primary</c>, <c>replica</c>, <c>peer</c> or <c>former primary</c>.</param>
+public sealed record DatabaseMembership(string Of, string Role);
 
 public enum SourceProofState
 {

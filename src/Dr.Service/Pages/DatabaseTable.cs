@@ -14,8 +14,19 @@ internal static class DatabaseTable
                 <section><h2>Databases</h2>
                 <div class="wide" tabindex="0" role="region" aria-label="Databases"><table>
                 <thead><tr><th scope="col">Database</th><th scope="col">Engine</th><th scope="col">Snapshot</th><th scope="col">Check</th></tr></thead>
-                <tbody>{databases.Select(Row)}</tbody></table></div></section>
+                <tbody>{ListedDatabase.Of(databases).Select(Row)}</tbody></table></div></section>
                 """;
+
+    private static Html Row(ListedDatabase database) =>
+        database.Members is [var only]
+            ? Row(only)
+            : $"""
+                <tr><th scope="row">{database.Name}</th><td>{database.Summary}</td><td>{database.Copy}</td>
+                <td>{database.Members.Select(Member)}</td></tr>
+                """;
+
+    private static Html Member(DatabaseStatus member) =>
+        $"<div><b>{member.Member!.Role}</b> {member.Name}: {member.DescribeChecks()}{NextStep.Of(member.NotChecked?.Hint ?? "")}</div>";
 
     private static Html Row(DatabaseStatus database) =>
         $"""

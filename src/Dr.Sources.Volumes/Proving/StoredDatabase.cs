@@ -11,7 +11,7 @@ internal sealed record StoredDatabase(VolumeSnapshot Snapshot, SnapshotDatabase 
     private const string Separator = ":/";
 
     /// <summary><c>NAMESPACE/CLAIM:/PATH</c>.</summary>
-    public string Name => $"{Snapshot.Name}{Separator}{Database.Path}";
+    public string Name => NameOf(Snapshot, Database);
 
     /// <summary>Null until its files are listed.</summary>
     public long? Bytes { get; init; }
@@ -57,6 +57,27 @@ internal sealed record StoredDatabase(VolumeSnapshot Snapshot, SnapshotDatabase 
         where database.PartOf is null
         select new StoredDatabase(snapshot, database, engines.Named(database.Engine));
 
+    /// <summary>Their rows, with the place of each in its replicated database.</summary>
+    public static IEnumerable<ProofRow> RowsOf(VolumesFacts facts, EngineCatalog engines)
+    {
+        var members = DatabaseGroups
+            .Of(facts.Snapshots)
+            .Where(servers => servers.Count > 1)
+            .SelectMany(servers => servers, (servers, server) => (Server: server, First: servers[0]))
+            .ToLookup(
+                pair => NameOf(pair.Server.Snapshot, pair.Server.Database),
+                pair => MembershipOf(pair.Server, pair.First)
+            );
+        return Of(facts, engines)
+            .Select(database => database.Row)
+            .Select(row =>
+                row with
+                {
+                    Database = row.Database! with { Member = members[row.Source].FirstOrDefault() },
+                }
+            );
+    }
+
     /// <summary>Those of the last proof that the backup has not recognized. If their files are still there, damage may be the reason.</summary>
     public static IEnumerable<StoredDatabase> Unrecognized(
         VolumesFacts facts,
@@ -85,4 +106,18 @@ internal sealed record StoredDatabase(VolumeSnapshot Snapshot, SnapshotDatabase 
     ) =>
         from found in engines.Guess(files.Select(file => (file.Path, file.Size)))
         select new StoredDatabase(snapshot, new(found.Engine.Name, found.Path, Consistency.Unknown), found.Engine);
+
+    private static string NameOf(VolumeSnapshot snapshot, SnapshotDatabase database) =>
+        $"{snapshot.Name}{Separator}{database.Path}";
+
+    private static DatabaseMembership MembershipOf(StoredServer server, StoredServer first) =>
+        new(
+            NameOf(first.Snapshot, first.Database),
+            server.Member.Role switch
+            {
+                MemberRole.Primary => server == first ? "primary" : "former primary",
+                MemberRole.Replica => "replica",
+                _ => "peer",
+            }
+        );
 }
