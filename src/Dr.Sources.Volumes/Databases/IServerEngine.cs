@@ -42,6 +42,12 @@ internal interface IServerLogin
     /// <summary>As the server reports it.</summary>
     DatabaseEngine Engine { get; }
 
+    /// <summary>The copies of a group start in descending order of this, so that a replica can precede its primary.</summary>
+    int Depth => 0;
+
+    /// <summary>The same login, with what its copy must know about the other servers of its group.</summary>
+    IServerLogin Among(IReadOnlyList<IServerLogin> group) => this;
+
     /// <inheritdoc cref="SnapshotDatabase.Member"/>
     /// <param name="group">The logins to all servers that are copied together with it, and its own.</param>
     DatabaseMember? MemberAmong(IReadOnlyList<IServerLogin> group) => null;
