@@ -45,22 +45,41 @@ internal sealed class GroupAttempt(NodeCopies nodes, IReadOnlyList<WantedVolume>
     )
     {
         var refusals = new List<ServerFailure>();
+        var found = new List<(DatabaseServer Server, IServerLogin Login)>();
         foreach (var server in servers)
+        {
+            await TryAsync(server, async () => found.Add((server, await server.LogInAsync(cancellationToken))));
+        }
+
+        var group = found.ConvertAll(pair => pair.Login);
+        var ordered = found
+            .Select(pair => (pair.Server, Login: pair.Login.Among(group)))
+            .OrderByDescending(pair => pair.Login.Depth);
+        foreach (var (server, login) in ordered)
+        {
+            _logins[server.Key] = login;
+            await TryAsync(server, () => StartCopyAsync(server, login, cancellationToken));
+        }
+
+        return refusals;
+
+        async Task TryAsync(DatabaseServer server, Func<Task> step)
         {
             try
             {
-                var login = await server.LogInAsync(cancellationToken);
-                _logins[server.Key] = login;
-                var node = await nodes.OnAsync(server.Process.NodeName);
-                _copies.Add(await login.StartAsync(node.Node, cancellationToken));
+                await step();
             }
             catch (DrException exception) when (GroupCopy.IsExpected(exception))
             {
                 refusals.Add(new ServerFailure(server, exception));
             }
         }
+    }
 
-        return refusals;
+    private async Task StartCopyAsync(DatabaseServer server, IServerLogin login, CancellationToken cancellationToken)
+    {
+        var node = await nodes.OnAsync(server.Process.NodeName);
+        _copies.Add(await login.StartAsync(node.Node, cancellationToken));
     }
 
     private async Task ReadVolumesAsync(HashSet<string> served)

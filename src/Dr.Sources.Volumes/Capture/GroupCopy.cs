@@ -22,6 +22,9 @@ internal sealed class GroupCopy(
     /// <summary>By <see cref="DatabaseServer.Key"/>: why a server is not copied by its own mechanism.</summary>
     private readonly Dictionary<string, DrException> _failures = [];
 
+    /// <summary>The volumes of the servers that have spoiled an attempt.</summary>
+    private readonly HashSet<string> _interrupted = [];
+
     private IReadOnlyList<DatabaseServer> _servers = [];
 
     /// <param name="hasServers">Whether a server was found when the backup began. Its process is looked up again.</param>
@@ -32,7 +35,7 @@ internal sealed class GroupCopy(
             _servers = hasServers ? await finder.FindAsync(volumes, cancellationToken) : [];
             if (attempt > MaxServerAttempts)
             {
-                GiveUpServers();
+                GiveUpServers(all: attempt > MaxServerAttempts + 1);
             }
 
             var servers = _servers.Where(server => !_failures.ContainsKey(server.Key));
@@ -68,13 +71,14 @@ internal sealed class GroupCopy(
             }
             : server;
 
-    private void GiveUpServers()
+    // The others may be unrelated, and get one more attempt.
+    private void GiveUpServers(bool all)
     {
         var reason = new SourceUnavailableException(
             "its backup was interrupted twice",
             "run the backup again when its pods are stable"
         );
-        foreach (var server in _servers)
+        foreach (var server in _servers.Where(server => all || _interrupted.Contains(server.Data.Volume.Name)))
         {
             _failures.TryAdd(server.Key, reason);
         }
@@ -84,6 +88,7 @@ internal sealed class GroupCopy(
     {
         _servers = [.. _servers.Select(found => WithLogin(found, attempt.Logins))];
         Keep(attempt.Results);
+        _interrupted.UnionWith(attempt.Interruption?.Server.Volumes ?? []);
         foreach (var name in attempt.Unusable)
         {
             _results.Remove(name);

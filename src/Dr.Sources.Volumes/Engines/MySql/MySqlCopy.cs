@@ -38,6 +38,9 @@ internal sealed class MySqlCopy(MySqlLogin login, StoredPart part, string folder
         "relay-log*.info",
         "tc.log",
         "galera.cache",
+        "dr-restore.index",
+        "dr-restore.position",
+        "dr-restore.master*.info",
     ];
 
     private static readonly string[] s_ofMySql = ["#innodb_redo", "#innodb_temp", "#ib_*.dblwr", "#clone"];
@@ -52,13 +55,18 @@ internal sealed class MySqlCopy(MySqlLogin login, StoredPart part, string folder
 
     public DatabaseServer Server => login.Server;
 
-    // Without global transaction ids, a replica's position is in files, and it would apply events twice or skip some.
     public IEnumerable<(string Volume, string Pattern)> Excluded =>
         s_ofBoth
             .Concat(login.IsMariaDb ? s_ofMariaDb : s_ofMySql)
-            .Concat(answer.Contains("gtid") ? [] : ["master.info"])
+            .Concat(
+                answer
+                    .Select(line => line.Split(' ', 2))
+                    .Where(words => words[0] == "omit")
+                    .Select(words => ResticPattern.Literal(words[^1]))
+            )
             .Select(Server.Data.Matching)
-            .Concat(login.Logs.SelectMany(log => Named(log, LogNumber, $"{LogNumber}.idx", ".state")))
+            .Concat(login.Logs.Where(log => log != login.KeptLogs?.Name).SelectMany(log => Named(log, LogNumber)))
+            .Concat(login.Logs.SelectMany(log => Named(log, $"{LogNumber}.idx", ".state")))
             .Concat(login.LogIndexes.SelectMany(index => Named(index, "")));
 
     /// <summary>Makes the backup, stores it, and removes it from the container.</summary>
@@ -87,13 +95,29 @@ internal sealed class MySqlCopy(MySqlLogin login, StoredPart part, string folder
         return await CopyAsync(login, node, places[^1], cancellationToken);
     }
 
+    // After a failover, the order of the copies is wrong.
+    public async Task StopAsync(CancellationToken cancellationToken)
+    {
+        if (login.Replication is not { Channels: [_, ..] before })
+        {
+            return;
+        }
+
+        var now = (await login.ReadReplicationAsync(cancellationToken))?.Channels ?? [];
+        if (!now.Select(channel => channel.Host).SequenceEqual(before.Select(channel => channel.Host)))
+        {
+            throw new SourceUnavailableException("its primary changed during the backup", "run the backup again");
+        }
+    }
+
     public async Task FinishAsync(
         IReadOnlyDictionary<string, SnapshotEditor> editors,
         CancellationToken cancellationToken
     )
     {
         var editor = editors[Server.Data.Volume.Name];
-        var backup = await (await editor.OpenAsync(part, cancellationToken)).OpenAsync(folder, cancellationToken);
+        var scratch = await (await editor.OpenAsync(part, cancellationToken)).OpenAsync(folder, cancellationToken);
+        var backup = await scratch.OpenAsync("data", cancellationToken);
         var data = await editor.OpenAsync(Server.Data.Path, cancellationToken);
 
         // A database that was created after the backup has left an empty directory, which would block its name.
@@ -108,6 +132,11 @@ internal sealed class MySqlCopy(MySqlLogin login, StoredPart part, string folder
         }
 
         await data.MergeAsync(backup, cancellationToken);
+        if (login is { IsMariaDb: true, BinaryLogs: { } logs })
+        {
+            var directory = await editors[logs.Place.Volume.Name].OpenAsync(logs.Place.Path, cancellationToken);
+            await directory.TakeAsync($"{logs.Name}.state", scratch, "state", cancellationToken);
+        }
     }
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
@@ -129,9 +158,11 @@ internal sealed class MySqlCopy(MySqlLogin login, StoredPart part, string folder
         var program = login.Server.Process.Enter(script) with { IsExpendable = true };
         await using var session = await CopySession.StartAsync(node, place, program, cancellationToken);
         var mounted = place.MountedIn is null ? "no" : "yes";
-        var variables = $"{login.Variables} scratch={SshCommandLine.Quote(session.ScratchPath)} mounted={mounted}";
+        var index = login.KeptLogs is { } logs ? Path.Join(logs.Place.Seen, logs.Index) : "";
+        var variables =
+            $"{login.Variables} scratch={SshCommandLine.Quote(session.ScratchPath)} mounted={mounted} index={SshCommandLine.Quote(index)}";
         var answer = await session.ExchangeAsync(variables, cancellationToken);
         var part = await session.StoreAsync([session.Scratch], cancellationToken);
-        return new MySqlCopy(login, part, $"{session.Scratch}/data", answer);
+        return new MySqlCopy(login, part, session.Scratch, answer);
     }
 }

@@ -43,6 +43,8 @@ internal sealed partial class MySqlEngine : DatabaseEngine
 
     public override IEngineCheck Check { get; }
 
+    public override IServerRecovery Recovery { get; } = new MySqlRecovery();
+
     /// <summary>The engine that a version string or a banner names.</summary>
     public static MySqlEngine Of(string version) =>
         version.Contains(MariaDb.Name, StringComparison.Ordinal) ? MariaDb : MySql;

@@ -2,6 +2,7 @@ using Dr.Errors;
 using Dr.Infrastructure.Hosts;
 using Dr.Modules.Nodes;
 using Dr.Sources.Volumes.Databases;
+using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Engines.MySql;
 
@@ -15,6 +16,7 @@ internal sealed record MySqlLogin(DatabaseServer Server, string Variables, ILook
     public static readonly string Client = EmbeddedScript.Read(typeof(MySqlLogin), "client.sh");
 
     private static readonly string s_probe = Client + EmbeddedScript.Read(typeof(MySqlLogin), "probe.sh");
+    private static readonly string s_replication = Client + EmbeddedScript.Read(typeof(MySqlLogin), "replication.sh");
 
     /// <summary>Of the official images and Bitnami's. Its replicas have the password of their primary.</summary>
     private static readonly ServerCredentials.Convention[] s_conventions =
@@ -32,6 +34,23 @@ internal sealed record MySqlLogin(DatabaseServer Server, string Variables, ILook
         "innodb_undo_directory",
         "aria_log_dir_path",
     ];
+
+    /// <summary>Null if the account may not read it.</summary>
+    public ReplicationState? Replication { get; private init; }
+
+    public int Depth => Topology?.Depth ?? 0;
+
+    public BinaryLogs? BinaryLogs =>
+        BinaryLogs.Find(
+            Server,
+            Relative("log_bin_basename").FirstOrDefault(),
+            Relative("log_bin_index").FirstOrDefault()
+        );
+
+    /// <summary>Null unless the snapshot has them, for its replicas.</summary>
+    public BinaryLogs? KeptLogs => Topology is { NeedsLogs: true } ? BinaryLogs : null;
+
+    private Topology? Topology { get; init; }
 
     /// <summary>As the server sees it.</summary>
     public string TemporaryDirectory => Setting("tmpdir").Split(':')[0];
@@ -91,8 +110,8 @@ internal sealed record MySqlLogin(DatabaseServer Server, string Variables, ILook
             var result = await process.RunAsync(s_probe, variables, cancellationToken);
             if (result.Succeeded)
             {
-                var rows = result.Output.Split('\n').Select(line => line.Split('\t', 2));
-                return new MySqlLogin(server, variables, rows.ToLookup(row => row[0], row => row[^1])).Checked();
+                var login = new MySqlLogin(server, variables, ByName(result.Output)).Checked();
+                return login with { Replication = await login.ReadReplicationAsync(cancellationToken) };
             }
 
             refusal ??= result.LastLine;
@@ -100,6 +119,29 @@ internal sealed record MySqlLogin(DatabaseServer Server, string Variables, ILook
 
         throw NoLogin(refusal!);
     }
+
+    public async Task<ReplicationState?> ReadReplicationAsync(CancellationToken cancellationToken)
+    {
+        var result = await Server.Process.RunAsync(s_replication, Variables, cancellationToken);
+        return result.Succeeded ? new(Server.Data.Volume.Name, ByName(result.Output)) : null;
+    }
+
+    public IServerLogin Among(IReadOnlyList<IServerLogin> group)
+    {
+        var states = group
+            .OfType<MySqlLogin>()
+            .Where(login => login.Engine == Engine)
+            .Select(login => login.Replication);
+        return Replication is null
+            ? this
+            : this with
+            {
+                Topology = new(Replication, [.. states.OfType<ReplicationState>()]),
+            };
+    }
+
+    public DatabaseMember? MemberAmong(IReadOnlyList<IServerLogin> group) =>
+        Topology?.ToMember([.. KeptLogs?.Facts(Server.Data) ?? [], .. RelayFacts(), (MemberFacts.Engine, Engine.Name)]);
 
     public async Task<IServerCopy> StartAsync(SessionHost node, CancellationToken cancellationToken) =>
         await MySqlCopy.StartAsync(this, node, cancellationToken);
@@ -112,6 +154,18 @@ internal sealed record MySqlLogin(DatabaseServer Server, string Variables, ILook
 
     /// <summary>Without the variables, which hold the password.</summary>
     public override string ToString() => Method;
+
+    private static ILookup<string, string> ByName(string output) =>
+        output.Split('\n').Select(line => line.Split('\t', 2)).ToLookup(row => row[0], row => row[^1]);
+
+    private IEnumerable<(string, string?)> RelayFacts()
+    {
+        if (Replication is { Channels: [{ UsesGtids: false }] })
+        {
+            yield return (MemberFacts.RelayLogs, Relative("relay_log_basename").FirstOrDefault());
+            yield return (MemberFacts.RelayIndex, Relative("relay_log_index").FirstOrDefault());
+        }
+    }
 
     private string Setting(string name) => Settings[name].FirstOrDefault("");
 

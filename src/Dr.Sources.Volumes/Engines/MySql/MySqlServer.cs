@@ -20,7 +20,7 @@ internal sealed partial class MySqlServer(string program) : IServerEngine
         var outside = DirectoriesOf(files.Where(file => InnoDbFile().IsMatch(file))).Where(IsOutside).ToList();
 
         // The indexes of its binary logs and relay logs are open while it runs.
-        var ofLogs = DirectoriesOf(files.Where(file => file.EndsWith("index", StringComparison.Ordinal)));
+        var ofLogs = DirectoriesOf(files.Where(file => file.EndsWith("index", StringComparison.Ordinal))).ToList();
         var parts = server.Parts.ToDictionary();
         foreach (var directory in outside.Union(ofLogs))
         {
@@ -30,8 +30,11 @@ internal sealed partial class MySqlServer(string program) : IServerEngine
             }
         }
 
+        // Only a login shows which servers belong together.
+        var mayReplicate = ofLogs.Count > 0 || files.Any(file => Path.GetFileName(file) == "galera.cache");
         return server with
         {
+            Family = mayReplicate ? $"{nameof(MySqlServer)} {server.Data.Volume.Name.Split('/')[0]}" : null,
             Parts = parts,
             Problem = outside.Count == 0 ? null : FilesElsewhere(),
         };

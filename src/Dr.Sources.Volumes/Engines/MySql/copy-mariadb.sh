@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# The functions that hold-copy.sh needs for MariaDB. make_copy prints `gtid` for a replica that uses global transaction ids.
+# The functions that hold-copy.sh needs for MariaDB. make_copy prints `omit FILE` for each file that the snapshot must not have.
 # shellcheck disable=SC2154 # the variables come from Dr, client.sh and hold-copy.sh
 
 # The server releases the backup's locks when the program has ended.
@@ -39,12 +39,32 @@ copy_files() {
   done
 }
 
+# A server without binary logs reads its transaction ids from such a file, in which the last of each domain counts.
+keep_position() {
+  cat "$scratch"/data/*_binlog_info >"$scratch/position" 2>/dev/null
+  read -r _ _ ids <"$scratch/position"
+  echo "$earlier_ids,$ids" | tr , '\n' | grep . | sort -t - -k 3n >"$scratch/state"
+  if [ -n "$index" ]; then
+    mv "$scratch/position" "$scratch/data/dr-restore.position"
+  fi
+}
+
+# Without GTIDs, a replica would resume at a position that does not match the data, and apply events twice or skip some.
+disable_connections() {
+  for file in master.info master-*.info; do
+    if grep -qs '^using_gtid=0' "$file"; then
+      cp "$file" "$scratch/data/dr-restore.$file" || exit 1
+      echo "omit $file"
+    fi
+  done
+}
+
 make_copy() {
+  earlier_ids=$(sql 'SELECT @@gtid_binlog_state') || exit 1
   find_skipped
   copy_files
+  keep_position
   step "$backup" --defaults-file="$scratch/data/backup-my.cnf" --prepare --target-dir="$scratch/data" || exit 1
   rm -rf "$scratch"/data/.dr-* "$scratch"/data/xtrabackup_* "$scratch"/data/mariadb_backup_* "$scratch/data/backup-my.cnf"
-  if grep -qs '^using_gtid=[12]' master.info; then
-    echo gtid
-  fi
+  disable_connections
 }

@@ -2,6 +2,7 @@
 # Follows client.sh, and copy-mariadb.sh or copy-mysql.sh, which define `make_copy` and `interrupt`.
 # Writes a physical backup of the server to $scratch/data, and keeps running until its input ends. dr-node then removes $scratch.
 # Prints `had NAME` for each entry of the data directory, what make_copy prints, and `@end` when the backup is complete.
+# $index is the index of the binary logs if the snapshot will have those. It gets another name, because they go beyond the data.
 # shellcheck disable=SC2154 # Dr sets $scratch, and $mounted to yes if dr-node has mounted a directory of the node there
 
 # The input stays open as descriptor 3. It ends with the session.
@@ -35,6 +36,9 @@ if [ "$mounted" != yes ]; then
 fi
 printf 'had %s\n' * .*
 make_copy
+if [ -n "$index" ]; then
+  cat "$index" >"$scratch/data/dr-restore.index" || exit 1
+fi
 rm -f "$scratch/log"
 echo @end
 read -r _ <&3 || true
