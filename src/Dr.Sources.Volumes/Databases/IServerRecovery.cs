@@ -20,6 +20,9 @@ internal interface IServerRecovery
     /// <summary>What the user must do with files that were restored as they are.</summary>
     string DescribeManualRecovery(PlannedDatabase database);
 
+    /// <summary>Null unless a clone must stay stopped, because it would act on its original.</summary>
+    ManualStep? BeforeCloneStarts(PlannedDatabase database) => null;
+
     /// <summary>Sets back what the cluster has recorded about a later state of the database. It can be repeated.</summary>
     /// <returns>Null unless the database may not start without a further step.</returns>
     /// <exception cref="ClusterException">The API server cannot be reached, or refuses.</exception>
@@ -51,9 +54,6 @@ internal sealed record RecoveredDatabase(string Summary)
 
     /// <summary>What Dr could not arrange. Each is a warning.</summary>
     public IReadOnlyList<ManualStep> Steps { get; init; } = [];
-
-    /// <summary>Null unless a clone must stay stopped, because it would act on its original.</summary>
-    public ManualStep? BeforeCloneStarts { get; init; }
 }
 
 /// <param name="Problem">Continues a sentence that begins with the database.</param>

@@ -44,9 +44,9 @@ internal sealed class DatabaseFindings(RestorePlan plan, PlannedDatabase databas
 
     /// <summary>These keep the workloads of a clone stopped.</summary>
     /// <param name="recovered">Null if it was not recovered.</param>
-    public IEnumerable<Finding> OfClone(RecoveredDatabase? recovered)
+    public IEnumerable<Finding> OfClone(IServerRecovery engine, RecoveredDatabase? recovered)
     {
-        var step = recovered?.BeforeCloneStarts;
+        var step = engine.BeforeCloneStarts(database);
         if (database.Servers.Any(server => server.Member.Archives ?? recovered is null))
         {
             step = new(

@@ -116,7 +116,11 @@ internal sealed class DatabaseRecovery(
         List<Finding> incomplete = left.Count == 0 ? [] : [findings.LeftOut(left)];
         if (!staged.Contains(database.First))
         {
-            return new(database.Name, RecoveryResult.AsStored, [.. incomplete, .. findings.OfClone(null)]);
+            return new(
+                database.Name,
+                RecoveryResult.AsStored,
+                [.. incomplete, .. findings.OfClone(RecoveryOf(database), null)]
+            );
         }
 
         if (database.First.Database.Consistency == Consistency.Changed)
@@ -135,7 +139,7 @@ internal sealed class DatabaseRecovery(
                 .. incomplete,
                 .. recovered.Steps.Select(findings.Needs),
                 .. findings.OfOtherMembers(),
-                .. findings.OfClone(recovered),
+                .. findings.OfClone(RecoveryOf(database), recovered),
             ]
         )
         {
@@ -155,7 +159,11 @@ internal sealed class DatabaseRecovery(
             $"has the files of the point, but was not recovered: {reason}",
             RecoveryOf(database).DescribeManualRecovery(database)
         );
-        return new(database.Name, RecoveryResult.AsStored, [findings.Needs(step), .. findings.OfClone(null)]);
+        return new(
+            database.Name,
+            RecoveryResult.AsStored,
+            [findings.Needs(step), .. findings.OfClone(RecoveryOf(database), null)]
+        );
     }
 
     private IServerRecovery RecoveryOf(PlannedDatabase database) => engines.Named(database.Engine).Recovery!;

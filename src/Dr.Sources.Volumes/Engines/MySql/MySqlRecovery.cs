@@ -10,13 +10,12 @@ internal sealed class MySqlRecovery : IServerRecovery
     public Task<DatabaseMember?> IdentifyAsync(StoredDirectory data, CancellationToken cancellationToken) =>
         StoredMember.IdentifyAsync(data, cancellationToken);
 
-    public async Task<RecoveredDatabase> RecoverAsync(StagedDatabase database, CancellationToken cancellationToken)
-    {
-        var recovered = database.Plan.First.Has(MemberFacts.Galera)
+    public async Task<RecoveredDatabase> RecoverAsync(StagedDatabase database, CancellationToken cancellationToken) =>
+        database.Plan.First.Has(MemberFacts.Galera)
             ? await GaleraRecovery.RunAsync(database, cancellationToken)
             : await new ReplicaRecovery(database).RunAsync(cancellationToken);
-        return recovered with { BeforeCloneStarts = ManualSteps.BeforeCloneStarts(database.Plan) };
-    }
+
+    public ManualStep? BeforeCloneStarts(PlannedDatabase database) => ManualSteps.BeforeCloneStarts(database);
 
     public string DescribeManualRecovery(PlannedDatabase database) =>
         database switch
