@@ -131,6 +131,13 @@ public sealed class KubernetesModule : ISourceModule
             : [server];
     }
 
+    public Task<IEnumerable<(string Claim, string Image)>> FindImagesAsync(
+        RestoreSource.FromPoint source,
+        IReadOnlyList<string> claims,
+        string scratch,
+        CancellationToken cancellationToken
+    ) => ClaimImages.ReadAsync(source, claims, scratch, cancellationToken);
+
     public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) => [new ObjectsRestore(setup)];
 
     public Task<RestoreSource.FromPoint> ApplyChangesAsync(

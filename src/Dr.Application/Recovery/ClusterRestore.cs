@@ -23,11 +23,17 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
     private IHostMeasurer? HostMeasurer =>
         Modules.Select(module => module.CreateHostMeasurer(setup)).OfType<IHostMeasurer>().FirstOrDefault();
 
+    private RestoreSetup SetupOfParts =>
+        setup with
+        {
+            HostMeasurer = HostMeasurer,
+            FindLogin = FindLogin,
+            ImageSearches = [.. Modules.Select(module => (ImageSearch)module.FindImagesAsync)],
+        };
+
     private IReadOnlyList<IRestorePart> AllParts =>
         field ??= [
-            .. Modules
-                .SelectMany(module => module.Parts(setup with { HostMeasurer = HostMeasurer, FindLogin = FindLogin }))
-                .OrderBy(part => Catalog[part.Name].Order),
+            .. Modules.SelectMany(module => module.Parts(SetupOfParts)).OrderBy(part => Catalog[part.Name].Order),
         ];
 
     /// <summary>Measures what the inventory names and grades it against what is to be restored, if that is given. Changes nothing.</summary>

@@ -44,10 +44,6 @@ public sealed record PlannedClaim(string Captured, string Name, ClaimBinding Bin
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool AwaitsOperator { get; init; }
 
-    /// <summary>Of the restored workloads that use it. Known only while the plan is made.</summary>
-    [JsonIgnore]
-    public IReadOnlyList<string> Images { get; init; } = [];
-
     /// <summary>The <c>spec</c> of a claim that asks for the same kind of volume. Known only while the plan is made.</summary>
     [JsonIgnore]
     public JsonObject? Request { get; init; }

@@ -34,9 +34,20 @@ public sealed record RestoreSetup(
     /// <summary>Set by the application: the login of the distribution that an inventory describes, or null.</summary>
     public Func<Inventory, ClusterLogin?> FindLogin { get; init; } = _ => null;
 
+    /// <summary>Set by the application: one for each module.</summary>
+    public IReadOnlyList<ImageSearch> ImageSearches { get; init; } = [];
+
     /// <summary>With the user's choices as a plan has recorded them. A resume has no options.</summary>
     public RestoreSetup For(RestorePlan plan) => this with { Accepted = plan.Accepted, Kind = plan.Kind };
 }
 
 /// <summary>Connects to a cluster as its administrator.</summary>
 public delegate Task<ApiClient> ClusterLogin(CancellationToken cancellationToken);
+
+/// <inheritdoc cref="Sources.ISourceModule.FindImagesAsync"/>
+public delegate Task<IEnumerable<(string Claim, string Image)>> ImageSearch(
+    RestoreSource.FromPoint source,
+    IReadOnlyList<string> claims,
+    string scratch,
+    CancellationToken cancellationToken
+);

@@ -106,6 +106,15 @@ public interface ISourceModule
     /// <summary>Null unless it is the distribution of the cluster that the inventory describes.</summary>
     ClusterLogin? FindLogin(Inventory inventory, TimeProvider clock) => null;
 
+    /// <summary>The container images of the workloads that use some claims in a point, if this source has recorded them.</summary>
+    /// <param name="claims">Each as <c>NAMESPACE/CLAIM</c>.</param>
+    Task<IEnumerable<(string Claim, string Image)>> FindImagesAsync(
+        RestoreSource.FromPoint source,
+        IReadOnlyList<string> claims,
+        string scratch,
+        CancellationToken cancellationToken
+    ) => Task.FromResult<IEnumerable<(string, string)>>([]);
+
     /// <summary>Starts empty servers in the sandbox of a proof, and adds them to the inventory. Called only if the point holds the source.</summary>
     Task<Inventory> PrepareProofAsync(ProofContext context, Inventory inventory, CancellationToken cancellationToken) =>
         Task.FromResult(inventory);

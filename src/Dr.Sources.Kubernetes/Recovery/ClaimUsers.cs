@@ -7,7 +7,7 @@ using Dr.Sources.Kubernetes.Trees;
 
 namespace Dr.Sources.Kubernetes.Recovery;
 
-/// <summary>The selected workloads and custom resources that may run pods on claims. It keeps only their names and images.</summary>
+/// <summary>The workloads and custom resources that may run pods on claims. It keeps only their names and images.</summary>
 internal sealed class ClaimUsers
 {
     // By the name of a claim, or by the prefix of a StatefulSet's claims. No name ends with a hyphen, as a prefix does.
@@ -30,25 +30,28 @@ internal sealed class ClaimUsers
         }
     }
 
-    public PlannedClaim AddTo(PlannedClaim planned, SelectedObject claim, Func<ObjectName, bool> isWritten)
-    {
-        var space = claim.Name.Namespace;
-        var workloads = ClaimUse
-            .NameAndPrefixOf(claim.Name.Name)
-            .SelectMany(key => _workloads.GetValueOrDefault((space, key)) ?? [])
-            .ToList();
-        var resources = claim
-            .Owners.Concat(workloads.SelectMany(workload => workload.Owners))
-            .Select(owner => Find(owner, space) ?? Find(owner, null))
-            .OfType<Resource>()
-            .ToList();
-        var named = resources.Select(resource => resource.Image).OfType<string>();
-        return planned with
+    public PlannedClaim AddTo(PlannedClaim planned, SelectedObject claim, Func<ObjectName, bool> isWritten) =>
+        planned with
         {
-            Images = [.. workloads.SelectMany(workload => workload.Images).Union(named)],
-            AwaitsOperator = resources.Exists(resource => !resource.IsHibernated && isWritten(resource.Name)),
+            AwaitsOperator = ResourcesOf(claim.Name, claim.Owners)
+                .Any(resource => !resource.IsHibernated && isWritten(resource.Name)),
         };
-    }
+
+    public IEnumerable<string> ImagesOf(ObjectName claim, IReadOnlyList<OwnerReference> owners) =>
+        WorkloadsOf(claim)
+            .SelectMany(workload => workload.Images)
+            .Union(ResourcesOf(claim, owners).Select(resource => resource.Image).OfType<string>());
+
+    private IEnumerable<Workload> WorkloadsOf(ObjectName claim) =>
+        ClaimUse
+            .NameAndPrefixOf(claim.Name)
+            .SelectMany(key => _workloads.GetValueOrDefault((claim.Namespace, key)) ?? []);
+
+    private IEnumerable<Resource> ResourcesOf(ObjectName claim, IReadOnlyList<OwnerReference> owners) =>
+        owners
+            .Concat(WorkloadsOf(claim).SelectMany(workload => workload.Owners))
+            .Select(owner => Find(owner, claim.Namespace) ?? Find(owner, null))
+            .OfType<Resource>();
 
     private static List<string> ImagesIn(JsonObject content) =>
         [

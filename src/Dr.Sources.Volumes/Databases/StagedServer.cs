@@ -1,5 +1,7 @@
 using System.IO.Pipelines;
+using Dr.Errors;
 using Dr.Infrastructure.Hosts;
+using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;
 using Dr.Sources.Volumes.Planning;
@@ -19,6 +21,8 @@ internal sealed class StagedServer(
     IReadOnlyDictionary<string, StagedPaths> volumes
 )
 {
+    private const int NoPrograms = 125;
+
     // The lines of an SSH login may precede the data.
     private const string Send = "echo; echo @data\n";
     private const string Receive = """
@@ -71,16 +75,9 @@ internal sealed class StagedServer(
         foreach (var source in ProgramSources())
         {
             string[] arguments = [.. source, .. CommandOf(script, parameters).Arguments];
-            var result = await node.RunAsync(
-                GatewayRights.Read,
-                s_programs,
-                arguments,
-                s_timeout,
-                s_grace,
-                cancellationToken
-            );
+            var result = await TryAsync(arguments, cancellationToken);
             // The other two are those of a program that is missing, or is for another CPU.
-            if (result.ExitCode is not (125 or 126 or 127))
+            if (result.ExitCode is not (NoPrograms or 126 or 127))
             {
                 return OutputOf(result);
             }
@@ -127,6 +124,26 @@ internal sealed class StagedServer(
         }
     }
 
+    private async Task<HostResult> TryAsync(string[] arguments, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await node.RunAsync(
+                GatewayRights.Read,
+                s_programs,
+                arguments,
+                s_timeout,
+                s_grace,
+                cancellationToken
+            );
+        }
+        catch (DrException exception) when (exception is not HostException)
+        {
+            // Stored programs that are lost or damaged must not cost the volume.
+            return new(NoPrograms, "", exception.Message);
+        }
+    }
+
     private async Task<HostResult> SendAsync(string script, PipeWriter writer, CancellationToken cancellationToken)
     {
         await using var output = writer.AsStream();
@@ -142,7 +159,7 @@ internal sealed class StagedServer(
 
         foreach (var image in plan.Images)
         {
-            yield return ["image", image, ""];
+            yield return ["image", ClaimWorkloads.FullNameOf(image), ""];
         }
 
         yield return ["node", "", plan.Database.NodeProgram ?? ""];

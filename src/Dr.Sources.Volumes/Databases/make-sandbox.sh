@@ -9,7 +9,10 @@
 set -e
 umask 022
 script=$1 count=$2 root=$3/sandbox programs=${programs:-} server=${server:-}
-user=$(stat -c %u "$4") group=$(stat -c %g "$4")
+# The root of a volume may belong to root, and be open to the server's user or group.
+owner=$(find "$4" -maxdepth 1 ! -uid 0 -printf %U:%G -quit)
+owner=${owner:-0:0}
+user=${owner%:*} group=${owner#*:}
 shift 2
 
 # The restored files and programs are not trusted, so root follows none of their links.

@@ -4,7 +4,6 @@ using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
-using Dr.Recovery;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Format;
@@ -17,7 +16,8 @@ namespace Dr.Sources.Volumes.Recovery;
 internal sealed class DatabasePlanner(
     EngineCatalog engines,
     PointRepositories repositories,
-    RestorePlan plan,
+    RestoreSetup setup,
+    RestoreSource.FromPoint source,
     VolumesRestorePlan volumes
 )
 {
@@ -31,18 +31,17 @@ internal sealed class DatabasePlanner(
         .Concat(volumes.Fills.Select(fill => (fill.Snapshot.Name, fill.Claim)))
         .ToDictionary();
 
-    /// <param name="captured">All volumes of the point.</param>
-    /// <param name="newer">Those of later points.</param>
+    /// <param name="newer">The volumes of later points.</param>
     public async Task<VolumesRestorePlan> AddAsync(
-        IReadOnlyList<VolumeSnapshot> captured,
         IEnumerable<VolumeSnapshot> newer,
         TargetApi api,
         CancellationToken cancellationToken
     )
     {
+        var captured = VolumesFacts.Of(source.Point.Manifest).Snapshots;
         var groups = DatabaseGroups.Of(await IdentifyAsync(captured, cancellationToken));
         var planned = groups.FindAll(group =>
-            group.Exists(server => IsInTarget(server.Snapshot) && HasRecovery(server.Database))
+            group.Exists(server => IsInTarget(server.Snapshot)) && !IsLeftToHook(group)
         );
         if (planned.Count == 0)
         {
@@ -52,11 +51,12 @@ internal sealed class DatabasePlanner(
         var all = groups.SelectMany(group => group).ToList();
         List<StoredServer> known = [.. all, .. StoredServer.In(newer)];
         using var client = volumes.IsRebuild ? null : await api.ConnectAsync(cancellationToken);
+        var images = await FindImagesAsync(planned.SelectMany(group => group), cancellationToken);
         var databases = new List<PlannedDatabase>();
         foreach (var group in planned)
         {
             var related = known.FindAll(group[0].IsRelatedTo);
-            var database = new PlannedDatabase(group.ConvertAll(server => ServerOf(server, group)))
+            var database = new PlannedDatabase(group.ConvertAll(server => ServerOf(server, group, images)))
             {
                 LastTimeline = related.Max(server => server.Member.Timeline) ?? 0,
                 LastSeen = related.Max(server => server.Snapshot.CapturedAt),
@@ -75,6 +75,10 @@ internal sealed class DatabasePlanner(
     }
 
     private static string NamespaceOf(string claim) => claim.Split('/')[0];
+
+    // The user's own procedure may need the files as they were stored. With replicas or an archive, that deserves a warning.
+    private static bool IsLeftToHook(List<StoredServer> group) =>
+        group is [{ Database.Consistency: Consistency.Hook, Member: { Archives: not true, Facts: null } }];
 
     private static string? FindOtherMembers(List<StoredServer> group, List<StoredServer> all)
     {
@@ -99,7 +103,7 @@ internal sealed class DatabasePlanner(
         database.PartOf is null && engines.Named(database.Engine).Recovery is not null;
 
     // A member that is not restored would be in the namespace of the others.
-    private PlannedServer ServerOf(StoredServer server, List<StoredServer> group)
+    private PlannedServer ServerOf(StoredServer server, List<StoredServer> group, ILookup<string, string> images)
     {
         var name = server.Snapshot.Name;
         var restored = group
@@ -107,11 +111,11 @@ internal sealed class DatabasePlanner(
             .OfType<string>()
             .FirstOrDefault(name);
         var claim = _claims.GetValueOrDefault(name, $"{NamespaceOf(restored)}/{name.Split('/')[1]}");
-        return new(name, claim, server.Database) { Placement = server.Snapshot.Placement };
+        return new(name, claim, server.Database) { Placement = server.Snapshot.Placement, Images = [.. images[name]] };
     }
 
     /// <summary>Adds what a running cluster shows: the images of its workloads, and claims of further members.</summary>
-    private async Task<PlannedDatabase> CompareAsync(
+    private static async Task<PlannedDatabase> CompareAsync(
         PlannedDatabase database,
         IReadOnlyList<VolumeSnapshot> captured,
         ApiClient client,
@@ -130,7 +134,15 @@ internal sealed class DatabasePlanner(
             .ToList();
         return database with
         {
-            Servers = [.. database.Servers.Select(server => server with { Images = ImagesOf(server, workloads) })],
+            Servers =
+            [
+                .. database.Servers.Select(server =>
+                    server with
+                    {
+                        Images = [.. server.Images.Union(workloads.ImagesOf(server.Claim))],
+                    }
+                ),
+            ],
             OtherMembers =
                 added.Count > 0
                     ? $"may have a replica on {string.Join(", ", added)}, which the point lacks"
@@ -138,10 +150,30 @@ internal sealed class DatabasePlanner(
         };
     }
 
-    private List<string> ImagesOf(PlannedServer server, ClaimWorkloads workloads)
+    /// <summary>By volume: the images that the point's workloads name, for the servers whose programs are not stored.</summary>
+    private async Task<ILookup<string, string>> FindImagesAsync(
+        IEnumerable<StoredServer> servers,
+        CancellationToken cancellationToken
+    )
     {
-        var stored = plan.Claims?.FirstOrDefault(claim => claim.Name == server.Claim)?.Images ?? [];
-        return [.. stored.Union(workloads.ImagesOf(server.Claim)).Select(ClaimWorkloads.FullNameOf)];
+        var claims = servers
+            .Where(server => server.Database is { Programs: null, NodeProgram: null })
+            .Select(server => server.Snapshot.Name)
+            .ToList();
+        var found = new List<(string Claim, string Image)>();
+        try
+        {
+            foreach (var search in claims.Count == 0 ? [] : setup.ImageSearches)
+            {
+                found.AddRange(await search(source.Base ?? source, claims, setup.RunsFolder, cancellationToken));
+            }
+        }
+        catch (DrException)
+        {
+            // Damage in another source must not cost the volumes. The recovery warns if it finds no programs.
+        }
+
+        return found.ToLookup(pair => pair.Claim, pair => pair.Image);
     }
 
     /// <summary>The snapshots of the namespaces with restored servers. A server that the backup has not asked gets its role from its files.</summary>
@@ -151,7 +183,7 @@ internal sealed class DatabasePlanner(
     )
     {
         var candidates = captured
-            .Where(snapshot => snapshot is { IgnoresDatabases: false, Consistency: not Consistency.Hook })
+            .Where(snapshot => !snapshot.IgnoresDatabases)
             .Where(snapshot => snapshot.Databases?.Any(HasRecovery) == true)
             .GroupBy(snapshot => NamespaceOf(snapshot.Name))
             .Where(space => space.Any(IsInTarget))

@@ -161,13 +161,8 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
                 .SelectMany(entry => VolumesFacts.Of(entry.Point.Manifest).Snapshots);
         }
 
-        var planner = new DatabasePlanner(engines, new(tools, source, null, cancellationToken), plan, volumes);
-        return await planner.AddAsync(
-            VolumesFacts.Of(source.Point.Manifest).Snapshots,
-            newer,
-            ApiOf(plan.Inventory),
-            cancellationToken
-        );
+        var planner = new DatabasePlanner(engines, new(tools, source, null, cancellationToken), setup, source, volumes);
+        return await planner.AddAsync(newer, ApiOf(plan.Inventory), cancellationToken);
     }
 
     private static async Task<CatalogListing?> ListAsync(Catalog? catalog, CancellationToken cancellationToken)

@@ -1,6 +1,7 @@
 using Dr.Findings;
 using Dr.Modules.Restores;
 using Dr.Sources.Kubernetes.Planning;
+using Dr.Sources.Kubernetes.Recovery;
 using Dr.Testing.Servers;
 
 namespace Dr.Sources.Kubernetes.Tests.Recovery;
@@ -18,10 +19,13 @@ public sealed class DatabaseOperatorTests(SharedApiServer shared) : DatabaseObje
         await WriteAsync(Cluster(), Set(0, owner), Claim("data-pg-12"), Claim("data-pg-x-0"), Claim("db-1", Owned));
 
         var claims = (await PlanAsync(isClone: true)).Claims!;
+        var images = ClaimImages
+            .In(new(Fixture.Archive), [.. claims.Select(claim => claim.Captured)])
+            .ToLookup(pair => pair.Claim, pair => pair.Image);
 
         Assert.Equal(
             [expected, " False", "postgresql:17 True"],
-            claims.Select(claim => $"{string.Join(',', claim.Images)} {claim.AwaitsOperator}")
+            claims.Select(claim => $"{string.Join(',', images[claim.Captured])} {claim.AwaitsOperator}")
         );
     }
 

@@ -16,7 +16,7 @@ internal sealed class PatroniState(PlacedDatabase database, ApiClient api)
     private const string Scope = "patroniScope";
     private const string Suffix = "-config";
 
-    // The database may have run for long when a run is resumed.
+    // The database may have run for long when a run is resumed. The ids of runs are ordered by time.
     private const string ResetBy = "dr-restore/reset-by";
 
     private string Identifier => database.Plan.First.Member.Group;
@@ -43,7 +43,7 @@ internal sealed class PatroniState(PlacedDatabase database, ApiClient api)
             foreach (var config in objects.OfType<JsonObject>())
             {
                 isFound = true;
-                if (config.Annotation(ResetBy) != database.Run)
+                if (string.CompareOrdinal(config.Annotation(ResetBy), database.Run) < 0)
                 {
                     await ResetAsync(ObjectName.Of(type, config), cancellationToken);
                 }
