@@ -59,11 +59,13 @@ public sealed class ReplicatedPatroniTests : IAsyncDisposable
         await AssertSetBackAsync("third");
         await _site.LabAsync("ssh", "1", "sha256sum --check /root/archived");
 
-        (await _site.RunAsync(Restore("namespace/pair --as copy"))).AssertExitCode(3);
-        Assert.Equal(
-            "0",
-            await _site.KubectlAsync("-n", "copy", "get", "statefulset/patroni", "-o", "jsonpath={.spec.replicas}")
+        var clone = (await _site.RunAsync(Restore("namespace/pair --as copy"))).AssertExitCode(3);
+        Assert.Contains(
+            "copy/data-patroni-0: PostgreSQL may write to the archive",
+            clone.Output,
+            StringComparison.Ordinal
         );
+        Assert.Empty(await _site.KubectlAsync("-n", "copy", "get", "pods", "-o", "name"));
     }
 
     public async ValueTask DisposeAsync()
