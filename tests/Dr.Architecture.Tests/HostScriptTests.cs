@@ -12,13 +12,13 @@ public sealed partial class HostScriptTests
 
     private const string OfDetachedServices = "alive";
 
-    private const string OfNodeRestic = "stock";
+    private const string OfNodeRestic = "stock supervise";
 
     private const string OfAwk = "print";
 
     // why: every distribution with systemd has them, as awk, coreutils, diffutils, findutils, grep, sed, tar, util-linux, and with its C library
     private const string OfEveryHost =
-        "awk base64 cat chmod chown chroot cmp cp cut date dd df dirname env find findmnt flock getconf getent grep head id install ionice journalctl ln ls mkdir mkfifo mountpoint mv od readlink renice rm rmdir sed seq setsid sha256sum sleep sort stat sync systemctl systemd-escape tail tar timeout touch tr true uname uniq wc xargs";
+        "awk base64 cat chmod chown chroot cmp cp cut date dd df dirname env find findmnt flock getconf getent grep head id install ionice journalctl ln ls mkdir mkfifo mount mountpoint mv od readlink renice rm rmdir sed seq setsid sha256sum sleep sort stat sync systemctl systemd-escape tail tar timeout touch tr true uname uniq wc xargs";
 
     /// <summary>
     /// Programs that a host may lack, and their callers. Each entry needs a fallback, or a report that the program is missing.
@@ -57,6 +57,9 @@ public sealed partial class HostScriptTests
         "crictl in PauseImage",
         "ctr in PauseImage",
         "docker in PauseImage",
+        // any one provides the image of a database; otherwise the restore warns that it was not recovered
+        "ctr in with-programs.sh",
+        "docker in with-programs.sh",
         // only for `tools fetch`, whose error names it
         "gzip in ProgramDownload",
         // only on Dr's own machine, after discovery has logged in with ssh

@@ -7,6 +7,9 @@ namespace Dr.Sources.Volumes.Cluster;
 /// <summary>The StatefulSets and Deployments of one namespace, by the claims that they use. Claims are <c>NAMESPACE/CLAIM</c>.</summary>
 internal sealed class ClaimWorkloads(IReadOnlyList<JsonObject> workloads)
 {
+    /// <summary>What a container runtime puts in front of an image name without a host.</summary>
+    public const string DefaultPrefix = "docker.io/";
+
     /// <summary>An account that may not list them gets none.</summary>
     public static async Task<ClaimWorkloads> ReadAsync(ApiClient api, string space, CancellationToken cancellationToken)
     {
@@ -49,10 +52,10 @@ internal sealed class ClaimWorkloads(IReadOnlyList<JsonObject> workloads)
         var version = tag < 0 ? ":latest" : name[tag..];
         var repository = (tag < 0 ? name : name[..tag]).Split('/') switch
         {
-            [var only] => $"docker.io/library/{only}",
-            ["docker.io", var only] => $"docker.io/library/{only}",
+            [var only] => $"{DefaultPrefix}library/{only}",
+            [var host, var only] when $"{host}/" == DefaultPrefix => $"{DefaultPrefix}library/{only}",
             var path when path[0] == "localhost" || path[0].AsSpan().ContainsAny('.', ':') => string.Join('/', path),
-            var path => $"docker.io/{string.Join('/', path)}",
+            var path => DefaultPrefix + string.Join('/', path),
         };
         return repository + (name == image ? version : image[name.Length..]);
     }

@@ -123,9 +123,9 @@ internal sealed class DatabaseRecovery(
             );
         }
 
-        if (database.First.Database.Consistency == Consistency.Changed)
+        if (database.First.Database.Consistency is Consistency.Changed or Consistency.Hook)
         {
-            throw new RecoveryException("it changed while it was copied");
+            throw new RecoveryException("it was copied file by file while it could write");
         }
 
         context.Report($"recovering {database.Engine} at {database.Name}");

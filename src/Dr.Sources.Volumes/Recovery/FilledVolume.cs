@@ -24,4 +24,8 @@ internal sealed record FilledVolume(string Claim, string Volume)
     public IReadOnlyList<Finding> OfClone { get; init; } = [];
 }
 
-internal sealed record FilledVolumes(IReadOnlyList<FilledVolume> Volumes) : RecoveryResults;
+internal sealed record FilledVolumes(IReadOnlyList<FilledVolume> Volumes)
+{
+    /// <summary>Read as <see cref="RecoveryResults"/>.</summary>
+    public IReadOnlyList<RecoveryResult> Databases { get; init; } = [];
+}

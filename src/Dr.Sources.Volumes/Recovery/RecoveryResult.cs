@@ -16,7 +16,7 @@ internal sealed record RecoveryResult(string Name, string Summary, IReadOnlyList
 }
 
 /// <summary>Part of the facts of each step that recovers databases.</summary>
-internal record RecoveryResults
+internal sealed record RecoveryResults
 {
     public IReadOnlyList<RecoveryResult> Databases { get; init; } = [];
 

@@ -51,9 +51,9 @@ public sealed class PureReplicationTests
     }
 
     [Theory]
-    [InlineData("postgres", "docker.io/library/postgres:latest")]
-    [InlineData("docker.io/postgres:16", "docker.io/library/postgres:16")]
-    [InlineData("bitnami/postgresql:17", "docker.io/bitnami/postgresql:17")]
+    [InlineData("postgres", ClaimWorkloads.DefaultPrefix + "library/postgres:latest")]
+    [InlineData(ClaimWorkloads.DefaultPrefix + "postgres:16", ClaimWorkloads.DefaultPrefix + "library/postgres:16")]
+    [InlineData("bitnami/postgresql:17", ClaimWorkloads.DefaultPrefix + "bitnami/postgresql:17")]
     [InlineData("images:5000/db", "images:5000/db:latest")]
     [InlineData("lab.invalid/db:1@sha256:00", "lab.invalid/db@sha256:00")]
     public void An_image_gets_the_name_that_containerd_has_for_it(string image, string expected) =>
