@@ -78,7 +78,10 @@ internal sealed class DatabasePlanner(
 
     // The user's own procedure may need the files as they were stored. With replicas or an archive, that deserves a warning.
     private static bool IsLeftToHook(List<StoredServer> group) =>
-        group is [{ Database.Consistency: Consistency.Hook, Member: { Archives: not true, Facts: null } }];
+        group
+            is [
+                { Database.Consistency: Consistency.Hook, Member: { Archives: not true, Facts: null or { Count: 0 } } },
+            ];
 
     private static string? FindOtherMembers(List<StoredServer> group, List<StoredServer> all)
     {
