@@ -7,7 +7,7 @@ namespace Dr.Sources.Volumes.Tests.Databases;
 [Slow]
 public sealed class MySqlReplicationTests(SharedApiServer api) : IAsyncLifetime
 {
-    private const string MariaDb = "dr-test/mariadb:10.11";
+    private const string MariaDb = MySqlServers.MariaDb;
     private const string WithGtids = "MASTER_USE_GTID=slave_pos";
 
     private VolumeFixture _lab = null!;

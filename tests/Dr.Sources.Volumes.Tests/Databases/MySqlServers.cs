@@ -6,6 +6,7 @@ namespace Dr.Sources.Volumes.Tests.Databases;
 internal sealed class MySqlServers(VolumeFixture lab, Workload container, bool isMariaDb, IReadOnlyList<string> options)
     : IAsyncDisposable
 {
+    public const string MariaDb = "MariaDB";
     public const string MySql = "MySQL";
 
     private const string OfMariaDb = """
@@ -23,7 +24,7 @@ internal sealed class MySqlServers(VolumeFixture lab, Workload container, bool i
 
     private IEnumerable<int> All => Enumerable.Range(0, options.Count);
 
-    /// <param name="image">One of MariaDB, or <see cref="MySql"/>.</param>
+    /// <param name="image">One of MariaDB, or <see cref="MariaDb"/> or <see cref="MySql"/> for the cached programs.</param>
     /// <param name="options">For each server.</param>
     public static async Task<MySqlServers> CreateAsync(VolumeFixture lab, string image, params string[] options)
     {
@@ -33,20 +34,7 @@ internal sealed class MySqlServers(VolumeFixture lab, Workload container, bool i
             await lab.AddAsync(claim);
         }
 
-        var container = await Workload.StartImageAsync(
-            lab,
-            image == MySql ? NamedContainer.Image : image,
-            claims,
-            "exec sleep infinity",
-            "--env=PATH=/opt/mysql/bin:/usr/sbin:/usr/bin"
-        );
-        if (image == MySql)
-        {
-            // Dr does not store programs that are mounted.
-            var folder = TestCache.Require("mysql/8.4.2/bin/mysqld", "eng/mysql.sh 8.4.2")[..^"/bin/mysqld".Length];
-            await lab.ShellAsync($"docker cp {folder} {await container.IdAsync()}:/opt/mysql");
-        }
-
+        var container = await StartContainerAsync(lab, image, claims);
         var servers = new MySqlServers(lab, container, image != MySql, options);
         await servers.StartAsync();
         return servers;
@@ -108,6 +96,30 @@ internal sealed class MySqlServers(VolumeFixture lab, Workload container, bool i
     {
         TestContext.Current.TestOutputHelper?.WriteLine(await lab.ShellAsync("tail -n 8 db-*/output"));
         await container.DisposeAsync();
+    }
+
+    private static async Task<Workload> StartContainerAsync(VolumeFixture lab, string image, List<string> claims)
+    {
+        if (image == MariaDb)
+        {
+            return await Workload.StartAsync(lab, claims, "exec sleep infinity");
+        }
+
+        var container = await Workload.StartImageAsync(
+            lab,
+            image == MySql ? NamedContainer.Image : image,
+            claims,
+            "exec sleep infinity",
+            "--env=PATH=/opt/mysql/bin:/usr/sbin:/usr/bin"
+        );
+        if (image == MySql)
+        {
+            // Dr does not store programs that are mounted.
+            var folder = TestCache.Require("mysql/8.4.2/bin/mysqld", "eng/mysql.sh 8.4.2")[..^"/bin/mysqld".Length];
+            await lab.ShellAsync($"docker cp {folder} {await container.IdAsync()}:/opt/mysql");
+        }
+
+        return container;
     }
 
     // The logs are small, so that a backup spans several.

@@ -13,6 +13,9 @@ internal sealed class ReplicaRecovery(StagedDatabase database)
 {
     private const string RemoveLogs = $"""rm -f "$1"{MySqlCopy.LogNumber} dr-restore.index dr-restore.position""";
 
+    // A shutdown removes the temporary tablespace.
+    private const string DetectRunning = "[ ! -e ibtmp1 ] || echo running";
+
     // MariaDB records the id of each applied transaction in a table, also if it connects by file and position.
     private const string UseGtids = """
         set -e
@@ -127,7 +130,10 @@ internal sealed class ReplicaRecovery(StagedDatabase database)
     private async Task ConnectAsync(StagedServer server, CancellationToken cancellationToken)
     {
         var replica = server.Plan;
-        if ((WasStopped(replica) ? FindObstacleOfStopped() : FindObstacle(replica)) is { } obstacle)
+        var obstacle = WasStopped(replica)
+            ? await FindObstacleOfStoppedAsync(server, cancellationToken)
+            : FindObstacle(replica);
+        if (obstacle is not null)
         {
             _steps.Add(ManualSteps.NotFollowing(_plan, replica, obstacle));
             return;
@@ -166,8 +172,8 @@ internal sealed class ReplicaRecovery(StagedDatabase database)
             : null;
     }
 
-    // Its files are complete. It is behind its primary, unless it was in fact connected.
-    private string? FindObstacleOfStopped()
+    // Its files are complete. It is behind its primary, unless it was only idle.
+    private async Task<string?> FindObstacleOfStoppedAsync(StagedServer replica, CancellationToken cancellationToken)
     {
         var primary = _plan.First;
         if (primary.Member.Role != MemberRole.Primary)
@@ -175,9 +181,11 @@ internal sealed class ReplicaRecovery(StagedDatabase database)
             return "was stopped, and Dr cannot determine its primary";
         }
 
-        if (primary.Member.Followers > _plan.Servers.Count(server => server.Has(MemberFacts.Source)))
+        if (
+            (await replica.RunAsync(DetectRunning, [], cancellationToken)).Contains("running", StringComparison.Ordinal)
+        )
         {
-            return "may have been copied after its primary";
+            return "was not shut down, and may have been copied after its primary";
         }
 
         return WasStopped(primary) || _logs.ContainsKey(primary.Fact(MemberFacts.Copy) ?? "")
