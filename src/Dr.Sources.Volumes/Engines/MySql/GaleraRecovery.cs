@@ -7,7 +7,7 @@ namespace Dr.Sources.Volumes.Engines.MySql;
 /// <summary>Lets only one member bootstrap the cluster. The others lose their position, so that Galera sends them its data when they join.</summary>
 internal static class GaleraRecovery
 {
-    // With a saved view, a member would wait for all former members. The position of the data is in InnoDB.
+    // With a saved view, a member would wait for all former members.
     private const string WriteState = """
         set -e; umask 007
         rm -f gvwstate.dat galera.cache
