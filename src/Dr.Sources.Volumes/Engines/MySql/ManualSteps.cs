@@ -64,7 +64,7 @@ internal static class ManualSteps
         return new(
             "may replicate from its original",
             database.IsMariaDb()
-                ? "start each replica with `--skip-slave-start`, and run `CHANGE MASTER TO MASTER_HOST='HOST'; START SLAVE;` with the clone's primary"
+                ? "start each replica with `--skip-slave-start`, and run `CHANGE MASTER TO MASTER_HOST='HOST', MASTER_USE_GTID=slave_pos; START SLAVE;` with the clone's primary"
                 : "start each replica with `--skip-replica-start`, and run `CHANGE REPLICATION SOURCE TO SOURCE_HOST='HOST'; START REPLICA;` with the clone's primary. "
                     + "Without GTIDs, add SOURCE_LOG_FILE and SOURCE_LOG_POS with Source_Log_File and Read_Source_Log_Pos of `SHOW REPLICA STATUS`"
         );
