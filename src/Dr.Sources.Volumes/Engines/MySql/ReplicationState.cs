@@ -10,7 +10,7 @@ internal sealed partial class ReplicationState(string claim, ILookup<string, str
     public string Claim => claim;
 
     /// <summary>Differs for each server, and in each backup.</summary>
-    public string Id { get; } = $"{Guid.NewGuid():N}";
+    public string Id => $"{claim} {Value("time")}";
 
     public IReadOnlyList<ReplicaChannel> Channels { get; } = ReplicaChannel.Parse(values["channel"]);
 

@@ -1,5 +1,6 @@
 # shellcheck shell=sh
 # Follows client.sh. Prints a name, a tab and a value on each line: some variables of the server, and these:
+#   time TIMESTAMP       of its clock
 #   follower HOST:PORT   a client that reads its binary log
 #   accounts NUMBER      of those that may replicate, and are not administrators
 #   channel COLUMNS      the header of SHOW REPLICA STATUS, and then each row
@@ -11,6 +12,7 @@ sql "
     'slave_parallel_workers', 'replica_parallel_workers', 'slave_preserve_commit_order', 'replica_preserve_commit_order');
   SHOW GLOBAL STATUS WHERE Variable_name IN (
     'wsrep_cluster_state_uuid', 'wsrep_cluster_status', 'wsrep_local_state_comment', 'wsrep_incoming_addresses');
+  SELECT 'time', UTC_TIMESTAMP(6);
   SELECT 'follower', host FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%';
   SELECT 'accounts', COUNT(*) FROM mysql.user WHERE HEX(repl_slave_priv) = HEX('Y') AND HEX(super_priv) = HEX('N')" || exit
 
