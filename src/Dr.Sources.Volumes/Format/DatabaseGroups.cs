@@ -34,13 +34,20 @@ internal static class DatabaseGroups
         return groups;
     }
 
+    /// <returns>A member that was copied after the outdated snapshot of the first; null if there is none.</returns>
+    public static StoredServer? FindNewer(List<StoredServer> group) =>
+        group[0].Snapshot is { IsStale: true } outdated
+            ? group.Find(server => server.Snapshot.CapturedAt > outdated.CapturedAt)
+            : null;
+
     /// <summary>Whether two claims differ only in their ordinal, as those of a StatefulSet do.</summary>
     public static bool AreSiblings(string claim, string other) =>
         WithoutOrdinal(claim) is [.., '-'] prefix && prefix == WithoutOrdinal(other);
 
     private static string WithoutOrdinal(string claim) => claim.TrimEnd([.. "0123456789"]);
 
-    // A copy of a database has the group of its original, and is on another timeline. So is a member that has missed a failover.
+    // A copy of a database has the group of its original, and is on another timeline. So is a member that has missed a failover, and only
+    // their common manager shows the difference.
     private static bool Follows(StoredServer server, StoredServer first)
     {
         if (!server.IsRelatedTo(first) || first.Member.Role == MemberRole.Replica)
@@ -55,7 +62,8 @@ internal static class DatabaseGroups
         }
 
         return server.Member.Timeline < first.Member.Timeline
-            && AreSiblings(server.Snapshot.Name, first.Snapshot.Name)
+            && server.Member.Scope is { Length: > 0 } scope
+            && scope == first.Member.Scope
             && !(isPrimary && server.IsCurrent);
     }
 }

@@ -10,6 +10,9 @@ public sealed record DatabaseMember(string Group, MemberRole Role)
     /// <summary>Whether its own settings send its log to an archive; null if that is unknown.</summary>
     public bool? Archives { get; init; }
 
+    /// <summary>The name that a manager of failovers, such as Patroni, has for the database; null if it has none.</summary>
+    public string? Scope { get; init; }
+
     /// <summary>How many servers were following it.</summary>
     public int Followers { get; init; }
 

@@ -4,7 +4,7 @@ using Dr.Sources.Volumes.Format;
 namespace Dr.Sources.Volumes.Planning;
 
 /// <summary>A database of which a run restores at least one server.</summary>
-/// <param name="Servers">All that the point has. The others get the data of the first.</param>
+/// <param name="Servers">All that the point has. The others follow the first.</param>
 public sealed record PlannedDatabase(IReadOnlyList<PlannedServer> Servers)
 {
     /// <summary>The highest timeline that any point has recorded for it; 0 if none has.</summary>
@@ -15,6 +15,9 @@ public sealed record PlannedDatabase(IReadOnlyList<PlannedServer> Servers)
 
     /// <summary>Null unless it seems to have members that are not among its servers. Otherwise it says which.</summary>
     public string? OtherMembers { get; init; }
+
+    /// <summary>The volume of a member whose data in the point may be newer than that of the first; null if there is none.</summary>
+    public string? NewerMember { get; init; }
 
     [JsonIgnore]
     public PlannedServer First => Servers[0];

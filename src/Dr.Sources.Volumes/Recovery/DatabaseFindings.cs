@@ -29,6 +29,14 @@ internal sealed class DatabaseFindings(RestorePlan plan, PlannedDatabase databas
             )
         );
 
+    public Finding Outdated(string newer) =>
+        Needs(
+            new(
+                $"was not recovered, because the point has only an earlier snapshot of its primary. {newer} may have newer data, and keeps it",
+                $"start only {newer}, promote it, and set up the other members from it; if it archives its log, give it an empty archive first. Or restore a point that has all members"
+            )
+        );
+
     public IEnumerable<Finding> OfOtherMembers() =>
         database is { OtherMembers: { } problem, IsClone: false }
             ?
@@ -36,7 +44,7 @@ internal sealed class DatabaseFindings(RestorePlan plan, PlannedDatabase databas
                 Needs(
                     new(
                         problem,
-                        "a member with newer data must not become the primary, and cannot follow it: empty its claim before it starts, and set it up from the restored primary"
+                        "if they are members of one database, only the primary of the point may start as it is: empty the claims of the others, and set them up from it"
                     )
                 ),
             ]

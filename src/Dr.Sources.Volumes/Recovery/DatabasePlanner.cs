@@ -61,6 +61,7 @@ internal sealed class DatabasePlanner(
                 LastTimeline = related.Max(server => server.Member.Timeline) ?? 0,
                 LastSeen = related.Max(server => server.Snapshot.CapturedAt),
                 OtherMembers = FindOtherMembers(group, all),
+                NewerMember = DatabaseGroups.FindNewer(group)?.Snapshot.Name,
             };
             databases.Add(
                 client is null ? database : await CompareAsync(database, captured, client, cancellationToken)
@@ -80,7 +81,10 @@ internal sealed class DatabasePlanner(
     private static bool IsLeftToHook(List<StoredServer> group) =>
         group
             is [
-                { Database.Consistency: Consistency.Hook, Member: { Archives: not true, Facts: null or { Count: 0 } } },
+                {
+                    Database.Consistency: Consistency.Hook,
+                    Member: { Archives: not true, Scope: null, Facts: null or { Count: 0 } }
+                },
             ];
 
     private static string? FindOtherMembers(List<StoredServer> group, List<StoredServer> all)
@@ -92,6 +96,18 @@ internal sealed class DatabasePlanner(
         )
         {
             return $"is a replica, and Dr cannot determine whether it was following {primary.Snapshot.Name}";
+        }
+
+        var siblings = all.Except(group)
+            .Where(other =>
+                other.IsRelatedTo(first) && DatabaseGroups.AreSiblings(other.Snapshot.Name, first.Snapshot.Name)
+            );
+        if (
+            !first.IsCurrent
+            && siblings.FirstOrDefault(other => other.Member.Timeline > first.Member.Timeline) is { } successor
+        )
+        {
+            return $"may be a former primary that {successor.Snapshot.Name} has replaced";
         }
 
         var unknown =

@@ -114,7 +114,12 @@ internal sealed class DatabaseRecovery(
         var left = database.Volumes.Except(volumes.Keys).ToList();
         var staged = database.Servers.Where(server => server.Volumes.All(volumes.ContainsKey)).ToList();
         List<Finding> incomplete = left.Count == 0 ? [] : [findings.LeftOut(left)];
-        if (!staged.Contains(database.First))
+        if (database.NewerMember is { } newer)
+        {
+            incomplete.Add(findings.Outdated(newer));
+        }
+
+        if (!staged.Contains(database.First) || database.NewerMember is not null)
         {
             return new(
                 database.Name,

@@ -113,7 +113,11 @@ internal sealed class DatabaseVerification(
                 .ToList();
             if (expected.Count == 0 || database.First.Database.Consistency != Consistency.Database)
             {
-                Skip(expected.Count == 0 ? "its pods are stopped" : "the backup has not logged in either");
+                Skip(
+                    expected.Count == 0
+                        ? $"its pods are stopped: start them, and run `dr-restore resume {plan.Run}`"
+                        : "the backup has not logged in either"
+                );
                 return;
             }
 

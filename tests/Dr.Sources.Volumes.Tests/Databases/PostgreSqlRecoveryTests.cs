@@ -103,6 +103,26 @@ public sealed class PostgreSqlRecoveryTests(SharedApiServer servers) : IAsyncLif
     }
 
     [Fact]
+    public async Task A_replica_keeps_data_that_is_newer_than_the_last_snapshot_of_its_primary()
+    {
+        await _lab.AddAsync("db-1", "c");
+        await using var primary = await StartPrimaryAsync();
+        await using var replica = await StartReplicaAsync();
+        await _lab.BackUpAsync();
+        await WorkAsync(primary, "newer");
+        await replica.UntilAsync($"{Marks} | grep newer");
+        _lab.Down.Add($"{_lab.Space}-a");
+        await _lab.RunAsync(3, "dr-service backup production");
+        await Task.WhenAll(primary.KillAsync(), replica.KillAsync());
+
+        var restore = await _lab.RestoreAsync(3, $"db-0 --select PersistentVolumeClaim/{_lab.Space}/db-1");
+
+        await StartInPodAsync(replica, "db-1");
+        Assert.Equal("point newer", await replica.RunAsync(Marks));
+        Assert.Contains("db-1 may have newer data", restore.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_server_that_was_stopped_during_the_backup_gets_a_new_timeline_too()
     {
         await using var server = await StartPrimaryAsync();

@@ -6,13 +6,14 @@ namespace Dr.Sources.Volumes.Tests.Databases;
 
 public sealed class PureReplicationTests
 {
-    // A server is CLAIM ROLE TIMELINE, and `stopped` if it was. All have the same system identifier.
+    // A server is CLAIM ROLE TIMELINE, and may be `stopped` or have `patroni`. All have the same system identifier.
     [Theory]
     [InlineData("a/db-0 Replica 2, a/db-1 Primary 2", "a/db-1 a/db-0")]
     [InlineData("a/primary Primary 1, a/read-0 Replica 1", "a/primary a/read-0")]
     [InlineData("a/db-0 Primary 1, b/db-1 Replica 1", "a/db-0, b/db-1")]
-    [InlineData("a/db-0 Primary 1 stopped, a/db-1 Primary 2", "a/db-1 a/db-0")]
-    [InlineData("a/db-0 Primary 1, a/db-1 Primary 2", "a/db-1, a/db-0")]
+    [InlineData("a/db-0 Primary 1 stopped patroni, a/db-1 Primary 2 patroni", "a/db-1 a/db-0")]
+    [InlineData("a/shard-0 Primary 1 stopped, a/shard-1 Primary 2", "a/shard-1, a/shard-0")]
+    [InlineData("a/db-0 Primary 1 patroni, a/db-1 Primary 2 patroni", "a/db-1, a/db-0")]
     [InlineData("a/db-0 Primary 1 stopped, a/db-1 Replica 2", "a/db-0, a/db-1")]
     [InlineData("a/copy-0 Primary 2, a/db-0 Replica 1", "a/copy-0, a/db-0")]
     [InlineData("a/copy-0 Primary 1, a/db-0 Primary 1, a/db-1 Replica 1", "a/copy-0, a/db-0 a/db-1")]
@@ -76,10 +77,11 @@ public sealed class PureReplicationTests
             AddedBytes = 0,
             Databases =
             [
-                new("PostgreSQL", "", words.Length > 3 ? Consistency.Unchanged : Consistency.Database)
+                new("PostgreSQL", "", words.Contains("stopped") ? Consistency.Unchanged : Consistency.Database)
                 {
                     Member = new("1", Enum.Parse<MemberRole>(words[1]))
                     {
+                        Scope = words.Contains("patroni") ? "db" : null,
                         Timeline = long.Parse(words[2], provider: null),
                     },
                 },

@@ -13,7 +13,6 @@ internal sealed class PatroniState(PlacedDatabase database, ApiClient api)
     /// <summary>Patroni keeps it in each data directory.</summary>
     public const string SettingsFile = "patroni.dynamic.json";
 
-    private const string Scope = "patroniScope";
     private const string Suffix = "-config";
 
     // The database may have run for long when a run is resumed. The ids of runs are ordered by time.
@@ -21,14 +20,10 @@ internal sealed class PatroniState(PlacedDatabase database, ApiClient api)
 
     private string Identifier => database.Plan.First.Member.Group;
 
-    /// <param name="scope">The name of its Patroni cluster; null if it has none.</param>
-    public static Dictionary<string, string>? FactsOf(string? scope) =>
-        scope is null ? null : new() { [Scope] = scope };
-
     /// <inheritdoc cref="IServerRecovery.ResetStateAsync"/>
     public async Task<ManualStep?> ResetAsync(CancellationToken cancellationToken)
     {
-        if (database.Plan.First.Member.Facts?.GetValueOrDefault(Scope) is not { } scope)
+        if (database.Plan.First.Member.Scope is not { } scope)
         {
             return null;
         }
@@ -75,7 +70,7 @@ internal sealed class PatroniState(PlacedDatabase database, ApiClient api)
         // The former primary archives the start of the new timeline, so it gets the lock. That expires if it does not start.
         if (!database.HasPods)
         {
-            leader["leader"] = database.Plan.First.Placement?.Pod;
+            leader["leader"] = database.Plan.NewerMember is null ? database.Plan.First.Placement?.Pod : null;
         }
 
         await AnnotateAsync(config.Type == ApiTypes.Endpoints ? name : $"{name}-leader", leader);

@@ -69,7 +69,7 @@ internal sealed record ServerState(string Identifier, bool IsReplica, long Timel
             Timeline = Timeline,
             Archives = Archives,
             Followers = Followers,
-            Facts = PatroniState.FactsOf(PatroniScope),
+            Scope = PatroniScope,
         };
 
     /// <returns>Null if it is not the output of <see cref="Query"/>.</returns>

@@ -56,9 +56,7 @@ internal static partial class StoredCluster
         {
             Timeline = BinaryPrimitives.ReadUInt32LittleEndian(control.AsSpan(offset)),
             Archives = Archives(settings),
-            Facts = PatroniState.FactsOf(
-                files.Contains(PatroniState.SettingsFile) ? settings.GetValueOrDefault("cluster_name", "") : null
-            ),
+            Scope = files.Contains(PatroniState.SettingsFile) ? settings.GetValueOrDefault("cluster_name", "") : null,
         };
     }
 
