@@ -149,6 +149,7 @@ internal sealed class DatabaseRecovery(
         )
         {
             Timeline = recovered.Timeline,
+            Doubt = recovered.Doubt,
         };
     }
 

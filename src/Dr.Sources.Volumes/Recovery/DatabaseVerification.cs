@@ -20,7 +20,7 @@ internal sealed class DatabaseVerification(
 )
 {
     private readonly DatabaseFindings _findings = new(plan, database);
-    private ManualStep? _step;
+    private ManualStep? _step = recovered?.Doubt;
     private string? _skipped;
     private int _serving;
 
@@ -86,11 +86,9 @@ internal sealed class DatabaseVerification(
 
         try
         {
-            _step = await engine.ResetStateAsync(
-                new(database, $"{plan.Run}", started.Count > 0),
-                api,
-                cancellationToken
-            );
+            _step =
+                await engine.ResetStateAsync(new(database, $"{plan.Run}", started.Count > 0), api, cancellationToken)
+                ?? _step;
         }
         catch (ClusterException exception)
         {

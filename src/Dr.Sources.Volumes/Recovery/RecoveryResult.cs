@@ -13,6 +13,9 @@ internal sealed record RecoveryResult(string Name, string Summary, IReadOnlyList
 
     /// <inheritdoc cref="RecoveredDatabase.Timeline"/>
     public long? Timeline { get; init; }
+
+    /// <inheritdoc cref="RecoveredDatabase.Doubt"/>
+    public ManualStep? Doubt { get; init; }
 }
 
 /// <summary>Part of the facts of each step that recovers databases.</summary>

@@ -58,7 +58,11 @@ internal sealed class ReplicaRecovery(StagedDatabase database)
             await RecoverAllAsync(cancellationToken);
         }
 
-        return new(string.Join("; ", _done.DefaultIfEmpty("has the files of the point"))) { Steps = _steps };
+        return new(string.Join("; ", _done.DefaultIfEmpty("has the files of the point")))
+        {
+            Steps = _steps,
+            Doubt = FindDoubt(),
+        };
     }
 
     private static bool IsOnlineCopy(PlannedServer server) =>
@@ -84,6 +88,12 @@ internal sealed class ReplicaRecovery(StagedDatabase database)
             )
             : paths;
     }
+
+    // It may follow another replica, whose logs are left out, or need logs that were purged.
+    private ManualStep? FindDoubt() =>
+        !WasStopped(_plan.First) && _plan.Servers.FirstOrDefault(WasStopped) is { } stopped && _steps.Count == 0
+            ? ManualSteps.NotFollowing(_plan, stopped, "was stopped during the backup, and Dr has not seen it follow")
+            : null;
 
     private async Task RecoverAllAsync(CancellationToken cancellationToken)
     {

@@ -31,7 +31,11 @@ internal static partial class StoredMember
         // An online copy has no relay logs, so it may be that of a replica without showing it.
         var isReplica = (await data.ListAsync("", cancellationToken)).Any(ReplicaFile().IsMatch);
         var otherwise = data.Database.Consistency == Consistency.Database ? MemberRole.Peer : MemberRole.Primary;
-        return new(GroupOf(data.Snapshot.Name), isReplica ? MemberRole.Replica : otherwise)
+        var group =
+            otherwise == MemberRole.Peer
+                ? await GroupOfSchemasAsync(data, cancellationToken)
+                : GroupOf(data.Snapshot.Name);
+        return new(group, isReplica ? MemberRole.Replica : otherwise)
         {
             Archives = false,
             Facts = MemberFacts.Of((MemberFacts.AbsoluteAddress, MemberFacts.Flag(isReplica))),
@@ -39,6 +43,16 @@ internal static partial class StoredMember
 
         async Task<string[]> ReadAsync(string file) =>
             Encoding.UTF8.GetString(await data.ReadAsync(file, cancellationToken)).Split('\n');
+    }
+
+    // Whatever their claims are called, a primary and its replicas have the same schemas.
+    private static async Task<string> GroupOfSchemasAsync(StoredDirectory data, CancellationToken cancellationToken)
+    {
+        var directories = await data.ListDirectoriesAsync(cancellationToken);
+        return string.Join(
+            '/',
+            directories.Where(name => name is not (['#' or '.', ..] or "lost+found")).Order(StringComparer.Ordinal)
+        );
     }
 
     private static string? Field(string[] lines, string name) =>

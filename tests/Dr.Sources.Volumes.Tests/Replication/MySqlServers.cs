@@ -1,6 +1,7 @@
+using Dr.Sources.Volumes.Tests.Databases;
 using Dr.Testing.Servers;
 
-namespace Dr.Sources.Volumes.Tests.Databases;
+namespace Dr.Sources.Volumes.Tests.Replication;
 
 /// <summary>Servers of MariaDB or MySQL on the claims <c>db-0</c>, <c>db-1</c> and so on. They share one container and its loopback interface.</summary>
 internal sealed class MySqlServers(VolumeFixture lab, Workload container, bool isMariaDb, IReadOnlyList<string> options)

@@ -1,10 +1,11 @@
 using System.Text.Json.Nodes;
+using Dr.Sources.Volumes.Tests.Databases;
 using Dr.Testing;
 using Dr.Testing.CommandLine;
 using Dr.Testing.Servers;
 using static Dr.Sources.Volumes.Tests.Databases.Applications;
 
-namespace Dr.Sources.Volumes.Tests.Databases;
+namespace Dr.Sources.Volumes.Tests.Replication;
 
 /// <summary>Servers that archive into a folder that is on no claim, with a command that refuses to overwrite.</summary>
 [Slow]

@@ -2,7 +2,7 @@ using Dr.Sources.Volumes.Engines.MySql;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
 
-namespace Dr.Sources.Volumes.Tests.Databases;
+namespace Dr.Sources.Volumes.Tests.Replication;
 
 public sealed class MySqlTopologyTests
 {

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Dr.Testing;
 using Dr.Testing.Servers;
 
-namespace Dr.Sources.Volumes.Tests.Databases;
+namespace Dr.Sources.Volumes.Tests.Replication;
 
 [Slow]
 public sealed class MySqlReplicationTests(SharedApiServer api) : IAsyncLifetime
@@ -79,8 +79,9 @@ public sealed class MySqlReplicationTests(SharedApiServer api) : IAsyncLifetime
         await servers.Container.UntilAsync("! ls /srv/db-2/db/*.pid");
 
         await _lab.BackUpAsync();
-        await servers.RestoreAsync(0);
+        var report = await servers.RestoreAsync(3);
 
+        Assert.Contains("db-2 was stopped during the backup", report, StringComparison.Ordinal);
         await servers.AssertFollowAsync(0, 1, 2);
     }
 

@@ -2,7 +2,7 @@ using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Engines.PostgreSql;
 using Dr.Sources.Volumes.Format;
 
-namespace Dr.Sources.Volumes.Tests.Databases;
+namespace Dr.Sources.Volumes.Tests.Replication;
 
 public sealed class PureReplicationTests
 {
