@@ -22,12 +22,12 @@ public sealed class ReleasedUpgradeTests : IAsyncDisposable
 
     // One test, because the backup needs the cluster, which takes minutes to rebuild.
     [Fact]
-    public async Task The_cluster_is_rebuilt_and_its_backups_continue_in_the_same_store_without_a_new_upload()
+    public async Task The_cluster_is_rebuilt_and_its_backups_continue_in_the_same_repository()
     {
         await Site.CreateEmptyAsync("--encrypt");
         await CopySiteAsync();
         var released = Assert.Single(await PointsAsync());
-        var releasedBytes = PackBytes();
+        var repository = Assert.Single(Repositories());
 
         await RebuildAsync();
 
@@ -38,7 +38,7 @@ public sealed class ReleasedUpgradeTests : IAsyncDisposable
         await Site.LabAsync("ssh", "1", "echo upgraded >/srv/data/later");
         await BackUpAsync();
 
-        Assert.InRange(PackBytes() - releasedBytes, 1, releasedBytes / 2);
+        Assert.Equal([repository], Repositories());
         await SucceedAsync($"dr-restore verify {released} --depth opened");
 
         await SucceedAsync("dr-service prove lab");
@@ -94,12 +94,9 @@ public sealed class ReleasedUpgradeTests : IAsyncDisposable
     private async Task<IEnumerable<string>> PointsAsync() =>
         (await SucceedAsync("dr-restore list --json")).Json["points"]!.AsArray().Select(point => $"{point!["id"]}");
 
-    /// <summary>The size of the packs of all restic repositories in the store.</summary>
-    private long PackBytes() =>
-        new DirectoryInfo(Site.File("store"))
-            .EnumerateFiles("*", SearchOption.AllDirectories)
-            .Where(file => file.Directory?.Parent?.Name == "data")
-            .Sum(file => file.Length);
+    /// <summary>A further one would mean that the volumes were uploaded again. Sizes cannot show that, because the database's programs are new.</summary>
+    private string[] Repositories() =>
+        Directory.GetDirectories(Site.File("store"), "data", SearchOption.AllDirectories);
 
     private Task<string> QueryAsync(string sql) =>
         Site.EventuallyAsync("kubectl", "-n", "bank", "exec", "postgres-0", "--", "psql", "-XAtc", sql);

@@ -197,6 +197,8 @@ spec:
             - sh
             - -ec
             - |
+              # Without this file, a backup soon after a restore would find that the volume has shrunk.
+              seq 50000 >numbers
               touch a z; stat -c %s a z >/tmp/sizes; : >a; : >z; mv /tmp/sizes /tmp/found
               while :; do echo >>a; echo >>z; usleep 10000; done
           volumeMounts: [{name: data, mountPath: /data}]

@@ -46,6 +46,9 @@ internal sealed class StagedServer(
 
     public IHost Host => node.Host;
 
+    /// <summary>A file in Dr's directory on the node, which exists once this run has put the data directory in place.</summary>
+    public string Marker => volumes[plan.Name].Marker;
+
     /// <summary>Where the node has an entry of the data directory that is about to be replaced. It may not exist.</summary>
     public string ReplacedPath(string entry) =>
         _parts.Find(part => part.Name == entry) is { } own
@@ -188,5 +191,5 @@ internal sealed class StagedServer(
             : throw new RecoveryException($"{plan.Claim} on {Host.Name}: {result.LastLine}");
 }
 
-/// <summary>The variables <c>$path</c>, <c>$stage</c> and <c>$new</c> of <c>volume-places.sh</c>.</summary>
-internal sealed record StagedPaths(string Volume, string Stage, string Files);
+/// <summary>The variables <c>$path</c>, <c>$stage</c>, <c>$new</c> and <c>$marker</c> of <c>volume-places.sh</c>.</summary>
+internal sealed record StagedPaths(string Volume, string Stage, string Files, string Marker);

@@ -88,7 +88,7 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
     )
     {
         var words = (await RunRecoveryAsync(host, "read", cancellationToken)).Split('\0');
-        return (words[0], new(words[1], words[2], words[3]));
+        return (words[0], new(words[1], words[2], words[3], words[4]));
     }
 
     /// <summary>The files must then be staged again.</summary>

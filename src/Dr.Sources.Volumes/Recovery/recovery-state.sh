@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Follows volume-places.sh. Keeps track of the changes that the recovery of a database makes to staged files.
 # $stage/recovering exists from the first change until all volumes of the database are complete, and $stage/recovered after that.
-# $1: `read` prints the state and three paths; `discard` lets the files be staged again; `finish` allows them to be put in place
+# $1: `read` prints the state and four paths; `discard` lets the files be staged again; `finish` allows them to be put in place
 # shellcheck disable=SC2154 # the variables come from volume-places.sh
 set -e
 
@@ -18,7 +18,7 @@ state() {
 }
 
 case $1 in
-  read) printf '%s\0' "$(state)" "$path" "$stage" "$new" ;;
+  read) printf '%s\0' "$(state)" "$path" "$stage" "$new" "$marker" ;;
   discard)
     if ! flock -w 60 "$stage/recovering" rm -f "$stage/staged" "$stage/recovered" "$stage/recovering"; then
       echo "the recovery of an earlier attempt still runs in $stage" >&2

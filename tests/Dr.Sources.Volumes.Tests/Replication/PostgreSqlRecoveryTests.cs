@@ -12,6 +12,7 @@ namespace Dr.Sources.Volumes.Tests.Replication;
 public sealed class PostgreSqlRecoveryTests(SharedApiServer servers) : IAsyncLifetime
 {
     private const string Marks = $"{Psql} 'SELECT name FROM mark' | xargs";
+    private const string HasFailed = "last_failed_time > pg_postmaster_start_time()";
     private const string Serve =
         "-k /shared -c listen_addresses= -c fsync=off -c archive_mode=on -c 'archive_command=test ! -e /shared/wal/%f && cp %p /shared/wal/%f'";
 
@@ -48,6 +49,8 @@ public sealed class PostgreSqlRecoveryTests(SharedApiServer servers) : IAsyncLif
         var withoutFiles = await SetBackAsync(server, "rm -r db-0/pg");
         Assert.InRange(withoutFiles, 4, 200);
         Assert.Equal(withoutFiles + 1, await SetBackAsync(server));
+        var afterUndo = await SetBackAsync(server, "rm -r db-0; mv $(ls -d db-0.before-* | head -n 1) db-0");
+        Assert.InRange(afterUndo, withoutFiles + 2, 500);
     }
 
     [Fact]
@@ -124,15 +127,19 @@ public sealed class PostgreSqlRecoveryTests(SharedApiServer servers) : IAsyncLif
     }
 
     [Fact]
-    public async Task A_server_that_was_stopped_during_the_backup_gets_a_new_timeline_too()
+    public async Task A_server_that_was_stopped_during_the_backup_keeps_its_unlogged_rows_and_archives_its_backlog_once()
     {
         await using var server = await StartPrimaryAsync();
-        await server.DockerAsync("stop");
+        await _lab.ShellAsync("chmod 555 shared/wal");
+        await server.RunAsync($"{Psql} 'CREATE UNLOGGED TABLE cache AS SELECT 42'");
+        var waiting = await server.RunAsync($"{Psql} 'SELECT pg_walfile_name(pg_switch_wal())'");
+        await server.DockerAsync("stop --time=120");
         await _lab.BackUpAsync();
-        await server.DockerAsync("start");
-        await WorkAsync(server, "mistake");
 
-        Assert.Equal(2, await SetBackAsync(server));
+        Assert.Equal(2, await SetBackAsync(server, "chmod 777 shared/wal"));
+        Assert.Equal("42", await server.RunAsync($"{Psql} 'TABLE cache'"));
+        Assert.True(File.Exists(_lab.PathOf($"shared/wal/{waiting}")));
+        Assert.Equal(3, await SetBackAsync(server));
     }
 
     [Fact]
@@ -181,9 +188,9 @@ public sealed class PostgreSqlRecoveryTests(SharedApiServer servers) : IAsyncLif
             $"for round in 1 2 3; do {Psql} 'SELECT txid_current()' -c 'SELECT pg_walfile_name(pg_switch_wal())'; done | tail -n 1"
         );
         await server.UntilAsync(
-            $"{Psql} \"SELECT failed_count > 0 OR last_archived_wal = '{segment}' FROM pg_stat_archiver\" | grep t"
+            $"{Psql} \"SELECT {HasFailed} OR last_archived_wal = '{segment}' FROM pg_stat_archiver\" | grep t"
         );
-        Assert.Equal("0", await server.RunAsync($"{Psql} 'SELECT failed_count FROM pg_stat_archiver'"));
+        Assert.Equal("0", await server.RunAsync($"{Psql} 'SELECT count(*) FROM pg_stat_archiver WHERE {HasFailed}'"));
     }
 
     /// <returns>The new timeline.</returns>

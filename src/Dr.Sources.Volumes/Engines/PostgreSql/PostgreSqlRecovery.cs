@@ -68,8 +68,12 @@ internal sealed class PostgreSqlRecovery : IServerRecovery
     )
     {
         var primary = database.First;
-        var lowest = await Timelines.ChooseAsync(database, cancellationToken);
-        var output = await primary.RunWithProgramsAsync(s_promote, [$"{lowest}"], cancellationToken);
+        var histories = await Task.WhenAll(
+            database.All.Select(server => LaterHistory.ReadAsync(server, cancellationToken))
+        );
+        var waiting = histories[0].Present == 0 ? "all" : histories[0].Waiting ?? "none";
+        var lowest = Timelines.Choose(database, histories);
+        var output = await primary.RunWithProgramsAsync(s_promote, [$"{lowest}", waiting], cancellationToken);
         if (output.Length == 0)
         {
             return new("needs no new timeline with wal_level minimal");
@@ -93,6 +97,9 @@ internal sealed class PostgreSqlRecovery : IServerRecovery
             await primary.PipeAsync(Send, replica, s_receive, cancellationToken);
         }
 
+        await Task.WhenAll(
+            database.All.Select(server => LaterHistory.RecordAsync(server, timeline, cancellationToken))
+        );
         var replicas =
             database.Others.Count == 0 ? "" : $"; {HumanText.Count(database.Others.Count, "replica")} filled from it";
         var archive = primary.Plan.Member.Archives == true ? "; its own archive needs a new base backup" : "";

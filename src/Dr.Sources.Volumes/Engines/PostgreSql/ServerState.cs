@@ -29,7 +29,7 @@ internal sealed record ServerState(string Identifier, bool IsReplica, long Timel
             'hasArchiver', current_setting('archive_mode') <> 'off' AND archiver <> '',
             'archives', current_setting('archive_mode') <> 'off' AND archiver !~ '{NoArchive}',
             'lastArchived', CASE WHEN last_archived_time >= pg_postmaster_start_time() THEN last_archived_wal END,
-            'failing', CASE WHEN last_failed_time > coalesce(last_archived_time, '-infinity') THEN last_failed_wal END,
+            'failing', CASE WHEN last_failed_time > greatest(last_archived_time, pg_postmaster_start_time()) THEN last_failed_wal END,
             'patroniScope', CASE WHEN (pg_stat_file('{PatroniState.SettingsFile}', true)).size > 0 THEN current_setting('cluster_name') END)
         FROM pg_control_system(), pg_control_checkpoint(),
             pg_stat_archiver LEFT JOIN pg_stat_wal_receiver ON status = 'streaming',

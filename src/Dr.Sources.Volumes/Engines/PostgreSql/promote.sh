@@ -1,8 +1,9 @@
 # shellcheck shell=sh
 # Replays all WAL of a staged primary, starts a new timeline at its end, and shuts the cluster down cleanly. Runs in its sandbox.
 # $1: the lowest number that the new timeline may have
+# $2: the oldest segment that the source has never archived, `none`, or `all` if that is unknown
 # Prints the timeline, and the position at which it begins.
-timeline=$1
+timeline=$1 waiting=$2
 read -r major <PG_VERSION || exit 1
 umask 077
 
@@ -67,17 +68,27 @@ write_settings() {
   fi
 }
 
-# The source has archived its own timelines, and may have continued their last segment.
+# Of the earlier timelines, only complete segments that the source has not archived still wait. It may have continued the last one.
 mark_archived() {
   own=$(printf %08X "$timeline")
   for file in pg_wal/[0-9A-F]*; do
-    case ${file#*/} in
-      "$own"*) ;;
-      *)
-        rm -f "pg_wal/archive_status/${file#*/}.ready"
-        true >"pg_wal/archive_status/${file#*/}.done"
-        ;;
+    name=${file#*/}
+    status=pg_wal/archive_status/$name
+    [ "$name" != "$waiting" ] || waiting=all
+    case $name in
+      "$own"*) continue ;;
+      *.partial) ;;
+      *) [ "$waiting" != all ] || [ ! -e "$status.ready" ] || continue ;;
     esac
+    rm -f "$status.ready"
+    true >"$status.done"
+  done
+}
+
+# rename_forks OLD NEW: changes the suffix of the files by which a recovery finds the unlogged tables, and empties them.
+rename_forks() {
+  for file in base/*/*"$1" pg_tblspc/*/*/*/*"$1"; do
+    [ ! -e "$file" ] || mv "$file" "${file%"$1"}$2"
   done
 }
 
@@ -112,6 +123,9 @@ chmod g-w,o= .
 rm -f postmaster.pid
 [ ! -e postgresql.auto.conf ] || mv postgresql.auto.conf .dr-auto.conf
 true >recovery.signal
+if [ "$(control 'Database cluster state')" = 'shut down' ] && [ ! -e backup_label ]; then
+  rename_forks _init _dr
+fi
 
 # The server also shuts down cleanly if it cannot open the database, for example without its locale. Its control file has the result.
 "$bin/postgres" --single -D /tmp template1 </dev/null >/dev/null 2>/tmp/log || true
@@ -124,5 +138,6 @@ write_history "$timeline" "$position"
 [ $((timeline - 1)) = "$current" ] || rm "$(history_of $((timeline - 1)))"
 [ ! -e .dr-auto.conf ] || mv .dr-auto.conf postgresql.auto.conf
 rm -f backup_label.old
+rename_forks _dr _init
 mark_archived
 echo "$timeline $position"
