@@ -178,7 +178,7 @@ internal sealed class StagedServer(
             new[] { volumes[part.Claim].Stage, Path.Join(volumes[part.Claim].Files, part.Path) }
         );
         var names = string.Join('\n', _parts.Skip(1).Select(part => part.Name));
-        var sandbox = HostCommand.Shell(
+        var sandbox = HostCommand.Syncing(
             s_sandbox,
             [s_links, $"{_parts.Count}", .. directories, script, names, .. parameters]
         );
