@@ -162,7 +162,7 @@ public sealed class OwnProgramsTests(SharedApiServer servers) : IAsyncLifetime
             Assert.False(tcp.Pending() || File.Exists($"{outside}/new"));
             Assert.EndsWith(
                 "key 1, write 1, tcp 1, unix 1",
-                await _lab.ShellAsync("cd data; setpriv --reuid=65534 ./intruder --version 2>&1"),
+                await _lab.ShellAsync("cd data; setpriv --reuid=65534 ./intruder --version 2>&1 >/dev/null"),
                 StringComparison.Ordinal
             );
         }

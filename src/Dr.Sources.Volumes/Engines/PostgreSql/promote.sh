@@ -41,7 +41,7 @@ write_history() {
 }
 
 # The limits stay those of the source, because its replicas must not have lower ones. No archiver runs in single-user mode, so
-# archive_mode only marks files for the workload's archiver.
+# archive_mode only marks files for the workload's archiver. With a lower mode, the recovery would remove those that wait.
 write_settings() {
   printf '%s\n' \
     "data_directory = '$PWD'" \
@@ -59,7 +59,7 @@ write_settings() {
     "wal_recycle = off" \
     "fsync = off" \
     "hot_standby = off" \
-    "archive_mode = on" \
+    "archive_mode = always" \
     "restore_command = 'exit 1'" \
     "recovery_target_timeline = $((timeline - 1))" \
     "log_line_prefix = ''"
