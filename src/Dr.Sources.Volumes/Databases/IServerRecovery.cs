@@ -55,7 +55,7 @@ internal sealed record RecoveredDatabase(string Summary)
     /// <summary>What Dr could not arrange. Each is a warning.</summary>
     public IReadOnlyList<ManualStep> Steps { get; init; } = [];
 
-    /// <summary>A warning unless Dr sees the database serve; null if there is none.</summary>
+    /// <summary>A warning unless Dr sees all members serve; null if there is none.</summary>
     public ManualStep? Doubt { get; init; }
 }
 

@@ -35,7 +35,7 @@ internal sealed class DatabaseVerification(
     {
         get
         {
-            if (_serving == 0 && _step is not null)
+            if (_serving < database.Servers.Count && _step is not null)
             {
                 yield return _findings.Needs(_step);
             }
