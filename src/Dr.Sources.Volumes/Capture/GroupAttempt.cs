@@ -79,7 +79,10 @@ internal sealed class GroupAttempt(NodeCopies nodes, IReadOnlyList<WantedVolume>
     private async Task StartCopyAsync(DatabaseServer server, IServerLogin login, CancellationToken cancellationToken)
     {
         var node = await nodes.OnAsync(server.Process.NodeName);
-        _copies.Add(await login.StartAsync(node.Node, cancellationToken));
+        if (await login.StartAsync(node.Node, cancellationToken) is { } copy)
+        {
+            _copies.Add(copy);
+        }
     }
 
     private async Task ReadVolumesAsync(HashSet<string> served)

@@ -27,6 +27,9 @@ internal sealed record DatabaseServer(DatabaseEngine Engine, ServerProcess Proce
     /// <summary>Why it cannot be copied by its own mechanism, if that is known before a login.</summary>
     public DrException? Problem { get; init; }
 
+    /// <summary>Its files on the volumes lack some of its data, so they do not replace its own mechanism, even if they are of one moment.</summary>
+    public bool HasDataElsewhere { get; init; }
+
     public IReadOnlyList<string> Volumes => [.. Parts.Values.Select(place => place.Volume.Name).Distinct()];
 
     /// <summary>Changes when the server restarts.</summary>
@@ -97,6 +100,9 @@ internal sealed record DatabaseServer(DatabaseEngine Engine, ServerProcess Proce
 /// <param name="Seen">The path that the server has for it.</param>
 internal sealed record VolumePlace(ClusterVolume Volume, string Path, string Seen)
 {
+    /// <summary>The start of the paths of this directory's entries whose names begin with this text, relative to the volume.</summary>
+    public (string Volume, string Prefix) Prefix(string name) => (Volume.Name, $"{Path}/{name}".TrimStart('/'));
+
     /// <summary>A pattern of restic for files below this directory, relative to the volume.</summary>
     public (string Volume, string Pattern) Matching(string pattern) =>
         (Volume.Name, $"{ResticPattern.Literal($"/{Path}").TrimEnd('/')}/{pattern}");

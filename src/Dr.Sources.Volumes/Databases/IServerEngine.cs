@@ -52,8 +52,9 @@ internal interface IServerLogin
     /// <param name="group">The logins to all servers that are copied together with it, and its own.</param>
     DatabaseMember? MemberAmong(IReadOnlyList<IServerLogin> group) => null;
 
+    /// <returns>Null if its files are copied like any others, because it recovers from each state that a crash can leave.</returns>
     /// <exception cref="DrException">The copy cannot start. Nothing is left behind.</exception>
-    Task<IServerCopy> StartAsync(SessionHost node, CancellationToken cancellationToken);
+    Task<IServerCopy?> StartAsync(SessionHost node, CancellationToken cancellationToken);
 
     /// <summary>Compares the temporary space that the copy needs with what Dr may use. Changes nothing.</summary>
     /// <param name="folder">Dr's directory on the node.</param>
@@ -76,6 +77,9 @@ internal interface IServerCopy : IAsyncDisposable
 
     /// <summary>What restic leaves out when it reads the volumes.</summary>
     IEnumerable<(string Volume, string Pattern)> Excluded { get; }
+
+    /// <summary>Prefixes of the paths whose consistency this copy provides. All other files are those of the namespace's moment.</summary>
+    IEnumerable<(string Volume, string Prefix)> Owned => Server.Parts.Values.Select(place => place.Prefix(""));
 
     /// <summary>Replicas take each step first, so that none ends after its primary.</summary>
     bool IsReplica => false;

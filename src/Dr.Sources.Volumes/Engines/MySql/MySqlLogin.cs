@@ -143,7 +143,7 @@ internal sealed record MySqlLogin(DatabaseServer Server, string Variables, ILook
     public DatabaseMember? MemberAmong(IReadOnlyList<IServerLogin> group) =>
         Topology?.ToMember([.. KeptLogs?.Facts(Server.Data) ?? [], .. RelayFacts(), (MemberFacts.Engine, Engine.Name)]);
 
-    public async Task<IServerCopy> StartAsync(SessionHost node, CancellationToken cancellationToken) =>
+    public async Task<IServerCopy?> StartAsync(SessionHost node, CancellationToken cancellationToken) =>
         await MySqlCopy.StartAsync(this, node, cancellationToken);
 
     public async Task<SpaceWarning?> CheckSpaceAsync(

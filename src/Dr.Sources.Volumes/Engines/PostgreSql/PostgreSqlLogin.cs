@@ -116,7 +116,7 @@ internal sealed partial class PostgreSqlLogin(DatabaseServer server, string vari
 
     public DatabaseMember? MemberAmong(IReadOnlyList<IServerLogin> group) => State?.ToMember();
 
-    public async Task<IServerCopy> StartAsync(SessionHost node, CancellationToken cancellationToken) =>
+    public async Task<IServerCopy?> StartAsync(SessionHost node, CancellationToken cancellationToken) =>
         await PostgreSqlCopy.StartAsync(this, node, cancellationToken);
 
     private static PostgreSqlLogin Checked(PostgreSqlLogin login, string level) =>
