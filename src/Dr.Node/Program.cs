@@ -1,3 +1,4 @@
+using Dr.Node.Converging;
 using Dr.Node.Freezing;
 using Dr.Node.Linux;
 using Dr.Node.Protocol;
@@ -20,6 +21,10 @@ internal static class Program
                 return new Supervisor(TimeSpan.FromSeconds(long.Parse(seconds))).Run();
             case [ThawGuard.Command, var milliseconds, .. var groups]:
                 return ThawGuard.Run(TimeSpan.FromMilliseconds(long.Parse(milliseconds)), groups);
+            case [NodeCommands.PrintUntil, var directory, var name, var position]:
+                return FilePrinter.PrintUntil(directory, name, long.Parse(position));
+            case [FilePrinter.PrintHeldCommand, var path, var length, var digest]:
+                return FilePrinter.PrintHeld(path, long.Parse(length), digest);
             default:
                 StandardStreams.Error.Write("dr-node is started by dr-service, and has no commands for users\n"u8);
                 return BadArguments;

@@ -39,11 +39,11 @@ internal sealed class NodeFixture : IAsyncDisposable
 
     public string PathOf(string name) => _folder.File(name);
 
-    /// <summary>A session with the open volume, and with a work directory in <paramref name="work"/>.</summary>
-    public async Task<NodeSession> OpenAsync(bool isMount = false, string work = "node")
+    /// <summary>A session with the open volume, and with a work directory.</summary>
+    public async Task<NodeSession> OpenAsync(bool isMount = false)
     {
         var session = Program.Start(new SessionOptions());
-        await session.RequestAsync(new CreateWorkDirectory(PathOf($"{work}/work.")), Cancellation);
+        await session.RequestAsync(new CreateWorkDirectory(PathOf("node/work.")), Cancellation);
         await session.RequestAsync(new OpenVolume(PathOf("volume"), isMount), Cancellation);
         return session;
     }

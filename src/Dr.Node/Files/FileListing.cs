@@ -31,8 +31,8 @@ public sealed class FileListing
         _comparison = earlier is null ? null : new ListingComparison(earlier);
     }
 
-    /// <summary>Records this listing. It becomes null if the disk is full, which costs only the comparison.</summary>
-    internal Baseline? Baseline { get; set; }
+    /// <summary>Records this listing; null for no record.</summary>
+    internal Baseline? Baseline { get; init; }
 
     /// <summary>Searches a directory of this machine, without a session.</summary>
     /// <exception cref="IOException">The directory cannot be opened.</exception>
@@ -47,7 +47,7 @@ public sealed class FileListing
 
     internal FilesListed Run(OpenDirectory root, CancellationToken cancellationToken)
     {
-        var walk = new FileWalk(root, _request.Skipped);
+        var walk = new FileWalk(root, _request.Skipped) { IsUncached = _comparison is not null };
         foreach (var entry in walk.Run(cancellationToken))
         {
             Add(entry);
@@ -58,14 +58,14 @@ public sealed class FileListing
         }
 
         Report();
-        Record(baseline => baseline.Complete());
+
         var digest = _isAllRead ? Convert.ToHexStringLower(_digest.GetCurrentHash()) : null;
-        return new FilesListed(_files, digest, _comparison?.Complete(), walk.SkippedInRoot);
+        return new FilesListed(_files, digest, _comparison?.Changed, walk.SkippedInRoot);
     }
 
     private void Add(WalkedEntry entry)
     {
-        var stamp = StampOf(entry.Status);
+        var stamp = entry.Status.Stamp;
         _digest.Append(entry.Path);
         _digest.Append([0]);
         _digest.Append(MemoryMarshal.AsBytes([stamp]));
@@ -76,33 +76,17 @@ public sealed class FileListing
             _bytes += entry.Status.Size;
         }
 
-        // A file that has not changed need not be opened again if it was not a sample.
-        var unchanged = _comparison?.Compare(entry, stamp);
-        var sample = unchanged is { IsSample: false } ? null : _sampler.Sample(entry);
-        if (sample is not null)
+        var key = Baseline.KeyOf(entry.Path, entry.Status);
+        if (entry.IsRead)
+        {
+            Baseline?.Add(key);
+        }
+
+        var mayBeSample = _comparison?.Add(entry, key) ?? true;
+        if (mayBeSample && _sampler.Sample(entry) is { } sample)
         {
             _samples.Add(sample);
-        }
-
-        var listed = new ListedEntry(entry.Path, stamp, entry.IsRead, IsSample: sample is not null);
-        Record(baseline => baseline.Add(listed));
-    }
-
-    private void Record(Action<Baseline> write)
-    {
-        if (Baseline is null)
-        {
-            return;
-        }
-
-        try
-        {
-            write(Baseline);
-        }
-        catch (IOException)
-        {
-            Baseline.Dispose();
-            Baseline = null;
+            Baseline?.Samples.Add(key);
         }
     }
 
@@ -110,20 +94,5 @@ public sealed class FileListing
     {
         _report(new ListingProgress(_bytes, _samples));
         _samples = [];
-    }
-
-    private static ulong StampOf(FileStatus status)
-    {
-        ReadOnlySpan<long> fields =
-        [
-            status.Mode,
-            status.Size,
-            status.Inode,
-            status.Changed.Seconds,
-            status.Changed.Nanoseconds,
-            status.Modified.Seconds,
-            status.Modified.Nanoseconds,
-        ];
-        return XxHash3.HashToUInt64(MemoryMarshal.AsBytes(fields));
     }
 }

@@ -18,12 +18,12 @@ internal readonly record struct WalkedEntry(
     public string PathText => Encoding.UTF8.GetString(Path);
 }
 
-/// <summary>Visits all entries below a directory in the order of <see cref="ComparePaths"/>, so that two walks can be compared as streams.</summary>
+/// <summary>Visits all entries below a directory, always in the same order.</summary>
 /// <param name="skipped">Patterns for the names of entries that are left out, with all that is below them.</param>
 internal sealed class FileWalk(OpenDirectory root, IEnumerable<string> skipped)
 {
     // PATH_MAX. restic cannot read a longer path either, and the limit bounds the depth.
-    private const int MaxPathBytes = 4096;
+    public const int MaxPathBytes = 4096;
 
     private readonly FileName[] _skipped = [.. skipped.Select(pattern => new FileName(pattern))];
     private readonly Stack<Level> _levels = new();
@@ -34,26 +34,15 @@ internal sealed class FileWalk(OpenDirectory root, IEnumerable<string> skipped)
     /// <summary>Selects further entries by their path. The others are not touched, and neither is what is below them.</summary>
     public Predicate<string>? Includes { get; init; }
 
-    /// <summary>Orders by bytes, with all that is below a directory directly after it.</summary>
-    public static int ComparePaths(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right)
-    {
-        var common = left.CommonPrefixLength(right);
-        if (common == left.Length || common == right.Length)
-        {
-            return left.Length - right.Length;
-        }
-
-        return Rank(left[common]) - Rank(right[common]);
-
-        static int Rank(byte letter) => letter == '/' ? 0 : letter;
-    }
+    /// <summary>See <see cref="FileStatus.TryRead"/>.</summary>
+    public bool IsUncached { get; init; }
 
     public IEnumerable<WalkedEntry> Run(CancellationToken cancellationToken)
     {
         try
         {
             var itself = new FileName(".");
-            var status = FileStatus.Of(root.Handle);
+            var status = FileStatus.Of(root.Handle, IsUncached);
             yield return new WalkedEntry([], null, itself, status, TryEnter(root, itself, []));
             while (_levels.TryPeek(out var level))
             {
@@ -97,7 +86,7 @@ internal sealed class FileWalk(OpenDirectory root, IEnumerable<string> skipped)
             return null;
         }
 
-        if (!FileStatus.TryRead(level.Directory.Handle, name, out var status))
+        if (!FileStatus.TryRead(level.Directory.Handle, name, out var status, IsUncached))
         {
             var isDeleted = Libc.LastError == Libc.NoEntry;
             return isDeleted ? null : new WalkedEntry(path, level.Directory, name, default, IsRead: false);

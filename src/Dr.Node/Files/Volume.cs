@@ -7,7 +7,6 @@ namespace Dr.Node.Files;
 internal sealed class Volume : IDisposable
 {
     private readonly List<int> _mountIds;
-    private Baseline? _baseline;
 
     /// <param name="mountIds">The mounts that must remain.</param>
     private Volume(OpenDirectory root, string path, List<int> mountIds)
@@ -26,6 +25,9 @@ internal sealed class Volume : IDisposable
     /// <inheritdoc cref="VolumeOpened.Identity"/>
     public string Identity { get; }
 
+    /// <summary>Null until a listing has recorded one.</summary>
+    public Baseline? Baseline { get; private set; }
+
     public static Volume Open(OpenVolume request)
     {
         var volume = request.IsMount ? OpenMount(request.Path) : OpenNodeDirectory(request.Path);
@@ -38,23 +40,29 @@ internal sealed class Volume : IDisposable
         return volume;
     }
 
-    /// <param name="workDirectory">Holds the baseline; null if the session has none.</param>
-    public FilesListed List(
-        ListFiles request,
-        string? workDirectory,
-        Action<ListingProgress> report,
-        CancellationToken cancellationToken
-    )
+    public FilesListed List(ListFiles request, Action<ListingProgress> report, CancellationToken cancellationToken)
     {
-        using var earlier = _baseline;
-        _baseline = null;
-        var listing = new FileListing(request, earlier, report)
-        {
-            Baseline = request.IsBaseline ? TryCreateBaseline(workDirectory) : null,
-        };
+        var listing = new FileListing(request, Baseline, report) { Baseline = request.IsBaseline ? new() : null };
         var result = listing.Run(Root, cancellationToken);
-        _baseline = listing.Baseline;
+        Baseline = listing.Baseline ?? Baseline;
         return result;
+    }
+
+    /// <inheritdoc cref="SettleFiles"/>
+    public void Settle(SettleFiles request, CancellationToken cancellationToken)
+    {
+        Thread.Sleep(FileStatus.Of(Root.Handle).Tick);
+        var mapped = MappedFiles.Read();
+        if (mapped.IsEmpty)
+        {
+            return;
+        }
+
+        foreach (var entry in new FileWalk(Root, request.Skipped).Run(cancellationToken))
+        {
+            // The next listing reports a file for which this fails.
+            _ = mapped.Flush(entry.Parent!, entry.Name, entry.Status);
+        }
     }
 
     public FilesFound Find(IEnumerable<string> paths)
@@ -84,11 +92,7 @@ internal sealed class Volume : IDisposable
         }
     }
 
-    public void Dispose()
-    {
-        Root.Dispose();
-        _baseline?.Dispose();
-    }
+    public void Dispose() => Root.Dispose();
 
     private static Volume OpenNodeDirectory(string path)
     {
@@ -143,19 +147,6 @@ internal sealed class Volume : IDisposable
 
     private static RequestFailedException NotMounted(string path) =>
         new(FailureKind.NotMounted, $"{path} is not mounted, or is another directory now");
-
-    private static Baseline? TryCreateBaseline(string? workDirectory)
-    {
-        try
-        {
-            return workDirectory is null ? null : new Baseline(workDirectory);
-        }
-        catch (IOException)
-        {
-            // The disk is full, which costs only the comparison.
-            return null;
-        }
-    }
 
     private long? FindSize(string path)
     {

@@ -17,6 +17,11 @@ internal readonly struct FileName
     /// <summary>With a zero at its end, for the C library.</summary>
     public ReadOnlySpan<byte> Terminated => _terminated;
 
+    /// <summary>One character for each byte, so that nothing is lost if it is not valid UTF-8.</summary>
+    public string Raw => Encoding.Latin1.GetString(Bytes);
+
+    public static FileName FromRaw(string raw) => new(Encoding.Latin1.GetBytes(raw));
+
     public static int Compare(FileName left, FileName right) => left.Bytes.SequenceCompareTo(right.Bytes);
 
     /// <param name="patterns">Of <c>fnmatch</c>.</param>

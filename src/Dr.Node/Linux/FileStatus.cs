@@ -1,3 +1,4 @@
+using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
@@ -10,12 +11,18 @@ internal readonly struct FileStatus
     private const int TypeMask = 0xF000;
     private const int DirectoryType = 0x4000;
     private const int FileType = 0x8000;
+    private const int LinkType = 0xA000;
+    private const int SocketType = 0xC000;
 
     // Flags and fields of statx(2).
     private const int NoFollow = 0x100;
     private const int NoAutomount = 0x800;
     private const int EmptyPath = 0x1000;
+    private const int ForceSync = 0x2000;
     private const uint BasicFields = 0x7FF;
+
+    [FieldOffset(16)]
+    public readonly uint Links;
 
     [FieldOffset(20)]
     public readonly uint User;
@@ -41,6 +48,10 @@ internal readonly struct FileStatus
     [FieldOffset(112)]
     public readonly FileTime Modified;
 
+    /// <summary>The device that a special file stands for.</summary>
+    [FieldOffset(128)]
+    public readonly long SpecialDevice;
+
     [FieldOffset(136)]
     public readonly long Device;
 
@@ -51,16 +62,55 @@ internal readonly struct FileStatus
 
     public bool IsRegularFile => (Mode & TypeMask) == FileType;
 
+    public bool IsLink => (Mode & TypeMask) == LinkType;
+
+    public bool IsSocket => (Mode & TypeMask) == SocketType;
+
+    /// <summary>A hash that changes with the file, except for further writes within one <see cref="Tick"/>, or through a mapping.</summary>
+    public ulong Stamp
+    {
+        get
+        {
+            ReadOnlySpan<long> fields =
+            [
+                Mode,
+                Size,
+                Inode,
+                Changed.Seconds,
+                Changed.Nanoseconds,
+                Modified.Seconds,
+                Modified.Nanoseconds,
+            ];
+            return XxHash3.HashToUInt64(MemoryMarshal.AsBytes(fields));
+        }
+    }
+
+    /// <summary>The longest time in which two writes can get the same time. The kernel's clock for files advances at least every 10 ms.</summary>
+    public TimeSpan Tick => TimeSpan.FromMilliseconds(Changed.Nanoseconds == 0 ? 1020 : 20);
+
+    /// <param name="isUncached">See <see cref="TryRead"/>.</param>
     /// <exception cref="IOException">The file system does not answer.</exception>
-    public static FileStatus Of(SafeFileHandle file) =>
-        Libc.Status(file, [0], EmptyPath, BasicFields, out var status) == 0
+    public static FileStatus Of(SafeFileHandle file, bool isUncached = false) =>
+        Libc.Status(file, [0], EmptyPath | (isUncached ? ForceSync : 0), BasicFields, out var status) == 0
             ? status
             : throw Libc.Failure("read the status of a file");
 
     /// <summary>For an entry of a directory. A link is not followed.</summary>
+    /// <param name="isUncached">A network file system asks its server, and so shows the writes of other machines.</param>
     /// <returns>False if it cannot be read; <see cref="Libc.LastError"/> then has the reason.</returns>
-    public static bool TryRead(SafeFileHandle directory, FileName name, out FileStatus status) =>
-        Libc.Status(directory, name.Terminated, NoFollow | NoAutomount, BasicFields, out status) == 0;
+    public static bool TryRead(
+        SafeFileHandle directory,
+        FileName name,
+        out FileStatus status,
+        bool isUncached = false
+    ) =>
+        Libc.Status(
+            directory,
+            name.Terminated,
+            NoFollow | NoAutomount | (isUncached ? ForceSync : 0),
+            BasicFields,
+            out status
+        ) == 0;
 
     public bool IsSameFile(FileStatus other) => Device == other.Device && Inode == other.Inode;
 }

@@ -15,6 +15,7 @@ internal static partial class Libc
     public const int AccessDenied = 13;
     public const int NotDirectory = 20;
     public const int NoSpace = 28;
+    public const int StaleHandle = 116;
 
     // Signals.
     public const int Kill = 9;
@@ -43,7 +44,7 @@ internal static partial class Libc
         var error = LastError;
         var kind = error switch
         {
-            NoEntry or NotDirectory => FailureKind.NotFound,
+            NoEntry or NotDirectory or StaleHandle => FailureKind.NotFound,
             AccessDenied or NotPermitted => FailureKind.AccessDenied,
             NoSpace => FailureKind.NoSpace,
             _ => FailureKind.Other,
@@ -87,6 +88,40 @@ internal static partial class Libc
     [LibraryImport("libc", EntryPoint = "fchown", SetLastError = true)]
     public static partial int ChangeOwner(SafeFileHandle file, uint user, uint group);
 
+    [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
+    public static partial int SyncData(SafeFileHandle file);
+
+    [LibraryImport("libc", EntryPoint = "lseek", SetLastError = true)]
+    public static partial long Seek(SafeFileHandle file, long offset, int origin);
+
+    [LibraryImport("libc", EntryPoint = "read", SetLastError = true)]
+    public static partial nint Read(SafeFileHandle file, Span<byte> buffer, nint size);
+
+    [LibraryImport("libc", EntryPoint = "readlink", SetLastError = true)]
+    public static partial nint ReadLink(ReadOnlySpan<byte> path, Span<byte> buffer, nint size);
+
+    [LibraryImport("libc", EntryPoint = "llistxattr", SetLastError = true)]
+    public static partial nint ListAttributes(ReadOnlySpan<byte> path, Span<byte> buffer, nint size);
+
+    [LibraryImport("libc", EntryPoint = "lgetxattr", SetLastError = true)]
+    public static partial nint ReadAttribute(
+        ReadOnlySpan<byte> path,
+        ReadOnlySpan<byte> name,
+        Span<byte> buffer,
+        nint size
+    );
+
+    [LibraryImport("libc", EntryPoint = "inotify_init1", SetLastError = true)]
+    public static partial int CreateEventQueue(int flags);
+
+    [LibraryImport(
+        "libc",
+        EntryPoint = "inotify_add_watch",
+        SetLastError = true,
+        StringMarshalling = StringMarshalling.Utf8
+    )]
+    public static partial int AddWatch(SafeFileHandle queue, string path, uint events);
+
     [LibraryImport("libc", EntryPoint = "fnmatch")]
     public static partial int Match(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> name, int flags);
 
@@ -101,23 +136,6 @@ internal static partial class Libc
 
     [LibraryImport("libc", EntryPoint = "syscall", SetLastError = true)]
     public static partial long Call(long number, nint first, nint second, nint third);
-}
-
-/// <summary><c>struct statfs</c> of 64-bit Linux.</summary>
-[StructLayout(LayoutKind.Explicit, Size = 120)]
-internal readonly struct FileSystemStatus
-{
-    [FieldOffset(0)]
-    public readonly long Type;
-
-    [FieldOffset(16)]
-    public readonly long Blocks;
-
-    [FieldOffset(32)]
-    public readonly long AvailableBlocks;
-
-    [FieldOffset(72)]
-    public readonly long BlockSize;
 }
 
 /// <summary><c>struct flock</c> of 64-bit Linux. Its other fields are zero, which means a read lock at an absolute position.</summary>

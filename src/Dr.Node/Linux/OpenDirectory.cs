@@ -70,9 +70,12 @@ internal sealed class OpenDirectory : IDisposable
             throw new RequestFailedException(FailureKind.NotFound, $"{name} is not a regular file");
         }
 
-        // Without O_NONBLOCK, the call would wait for a process that holds a lease on the file.
-        return Own(Libc.Open($"/proc/self/fd/{entry.DangerousGetHandle()}", Libc.NonBlocking | Libc.CloseOnExec), name);
+        return Reopen(entry, $"{name}");
     }
+
+    // Without O_NONBLOCK, the call would wait for a process that holds a lease on the file.
+    public static SafeFileHandle Reopen(SafeFileHandle file, string name = "a file") =>
+        Own(Libc.Open($"/proc/self/fd/{file.DangerousGetHandle()}", Libc.NonBlocking | Libc.CloseOnExec), name);
 
     /// <summary>Reads at most <paramref name="count"/> bytes from the start of a regular file.</summary>
     public byte[] ReadHead(FileName name, int count)

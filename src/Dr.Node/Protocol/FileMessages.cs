@@ -21,9 +21,16 @@ public sealed record CloseVolume : NodeRequest<Done>;
 /// <param name="Skipped">Patterns of <c>fnmatch</c> for the names of entries that are left out, with all that is below them.</param>
 public sealed record ListFiles(IReadOnlyList<string> Skipped, FileSearch Search) : NodeRequest<FilesListed>
 {
-    /// <summary>The next listing is compared with this one, which is kept in the session's work directory.</summary>
+    /// <summary>Later listings are compared with this one.</summary>
     public bool IsBaseline { get; init; }
 }
+
+/// <summary>Makes sure that each later write shows as a difference from the baseline. It must precede the reading of the files.</summary>
+/// <param name="Skipped">See <see cref="ListFiles"/>.</param>
+public sealed record SettleFiles(IReadOnlyList<string> Skipped) : NodeRequest<Done>;
+
+/// <summary>Sends the baseline as a byte stream, for <see cref="AddBaseline"/> in another session.</summary>
+public sealed record SendBaseline : NodeRequest<Done>;
 
 /// <summary>The regular files of which a listing returns a <see cref="FileSample"/>.</summary>
 /// <param name="Names">Patterns of <c>fnmatch</c>.</param>

@@ -7,19 +7,21 @@ namespace Dr.Node.Scratch;
 /// <summary>A directory in which a session may use space. It watches the free space, and removes the scratch directory at the end.</summary>
 internal sealed class SpaceReservation : IDisposable
 {
-    private const long MemoryFileSystem = 0x01021994;
-
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);
 
     private readonly OpenDirectory _directory;
     private readonly ManualResetEventSlim _released = new();
     private ScratchMount? _mount;
+    private long _floor;
 
     private SpaceReservation(OpenDirectory directory) => _directory = directory;
 
     public SpaceReserved Reply => new(Parent, ScratchDirectories.OwnName);
 
     public string ScratchPath => Path.Combine(Parent, ScratchDirectories.OwnName);
+
+    /// <summary>The bytes that the session may still use.</summary>
+    public long Remaining => FileSystemStatus.Of(_directory.Handle).Free - _floor;
 
     // See ScratchMount.Attach.
     private string Parent =>
@@ -35,8 +37,8 @@ internal sealed class SpaceReservation : IDisposable
         var reservation = new SpaceReservation(OpenDirectoryOf(request));
         try
         {
-            var floor = reservation.Prepare(request, cancellationToken);
-            Background.Start(() => reservation.Watch(floor, exhausted));
+            reservation._floor = reservation.Prepare(request, cancellationToken);
+            Background.Start(() => reservation.Watch(reservation._floor, exhausted));
             return reservation;
         }
         catch
@@ -102,8 +104,8 @@ internal sealed class SpaceReservation : IDisposable
             throw Libc.Failure($"measure the free space of {request.Directory}");
         }
 
-        var free = (status.AvailableBlocks * status.BlockSize) + reclaimable;
-        return (free, FloorOf(request, free, status.Blocks * status.BlockSize, status.Type == MemoryFileSystem));
+        var free = status.Free + reclaimable;
+        return (free, FloorOf(request, free, status.Blocks * status.BlockSize, status.IsMemory));
     }
 
     /// <returns>The floor.</returns>
@@ -143,10 +145,7 @@ internal sealed class SpaceReservation : IDisposable
         {
             while (!_released.Wait(s_interval))
             {
-                if (
-                    Libc.FileSystemStatus(_directory.Handle, out var status) == 0
-                    && status.AvailableBlocks * status.BlockSize < floor
-                )
+                if (Libc.FileSystemStatus(_directory.Handle, out var status) == 0 && status.Free < floor)
                 {
                     exhausted(new Failure(FailureKind.NoSpace, $"less than {floor} bytes are free"));
                     return;

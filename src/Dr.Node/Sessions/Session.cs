@@ -1,3 +1,4 @@
+using Dr.Node.Converging;
 using Dr.Node.Files;
 using Dr.Node.Freezing;
 using Dr.Node.Linux;
@@ -20,6 +21,7 @@ internal sealed class Session(Action<Frame> send, Action<Failure> end, Cancellat
     private RunningProgram? _program;
     private ContainerFreeze? _freeze;
     private Volume? _volume;
+    private Convergence? _convergence;
     private ContainerImage? _image;
     private Hook? _deferredHook;
     private bool _hasDeferredHook;
@@ -35,6 +37,8 @@ internal sealed class Session(Action<Frame> send, Action<Failure> end, Cancellat
     private SpaceReservation Space =>
         _space ?? throw new InvalidOperationException("the session has reserved no space");
 
+    private Convergence Convergence => _convergence ??= new Convergence(Space, cancellationToken);
+
     /// <returns>Null if a program was started, which sends the reply when it ends.</returns>
     public NodeMessage? Handle(NodeMessage message) =>
         message switch
@@ -49,12 +53,15 @@ internal sealed class Session(Action<Frame> send, Action<Failure> end, Cancellat
 
             OpenVolume request => Open(request),
             CloseVolume => Do(Close),
-            ListFiles request => Volume.List(
-                request,
-                _workDirectory,
-                progress => send(Frame.Of(progress)),
-                cancellationToken
-            ),
+            ListFiles request => Volume.List(request, progress => send(Frame.Of(progress)), cancellationToken),
+            SettleFiles request => Do(() => Volume.Settle(request, cancellationToken)),
+            SendBaseline => Do(() => Send(Volume.Baseline!.Bytes)),
+            TrackVolume request => Do(() => Convergence.Track(request)),
+            AddBaseline request => Do(() => Convergence.Add(request)),
+            IgnorePaths request => Do(() => Convergence.Ignore(request)),
+            RunRound request => Convergence.Run(request),
+            EndTracking => Do(Convergence.Dispose),
+            ReadChanges request => Convergence.Read(request),
             FindFiles request => Volume.Find(request.Paths),
             ResolvePaths request => PathResolver.Resolve(request),
             CopySqlite request => Copy(request),
@@ -83,6 +90,7 @@ internal sealed class Session(Action<Frame> send, Action<Failure> end, Cancellat
             () => _freeze?.Dispose(),
             () => _program?.Dispose(),
             () => _volume?.Dispose(),
+            () => _convergence?.Dispose(),
             () => _image?.Dispose(),
             FinishDeferredHook,
             RemoveWorkDirectory,
@@ -186,6 +194,14 @@ internal sealed class Session(Action<Frame> send, Action<Failure> end, Cancellat
         {
             cancellationToken.ThrowIfCancellationRequested();
             send(new Frame(FrameKind.Bytes, buffer.AsMemory(0, count)));
+        }
+    }
+
+    private void Send(ReadOnlySpan<byte> bytes)
+    {
+        for (var start = 0; start < bytes.Length; start += BufferSize)
+        {
+            send(new Frame(FrameKind.Bytes, bytes[start..Math.Min(bytes.Length, start + BufferSize)].ToArray()));
         }
     }
 

@@ -97,7 +97,7 @@ internal sealed record NamespaceReport(
     {
         console.Facts([
             ("cluster", $"{Cluster}"),
-            ("moment", RestoreMoment.Text(At)),
+            ("completed", RestoreMoment.Text(At)),
             .. Snapshots.Select(snapshot => (snapshot.Name, Describe(snapshot))),
         ]);
         console.Findings(Findings);

@@ -3,25 +3,28 @@ using Dr.Sources.Volumes.Databases;
 
 namespace Dr.Sources.Volumes.Capture;
 
-/// <summary>Replaces the databases that changed during the copy of a volume, if their engine has an <see cref="IFileCopy"/>.</summary>
+/// <summary>Replaces databases in the snapshot of a volume, by the <see cref="IFileCopy"/> of their engine.</summary>
 internal static class BusyFileCopy
 {
     public static async Task<CopyResult> RunAsync(
         NodeCopies nodes,
         CopyResult result,
+        IEnumerable<FoundDatabase> databases,
         CancellationToken cancellationToken
     )
     {
-        var byEngine = result.Scan.Databases.Where(result.NeedsFileCopy).GroupBy(found => found.Engine).ToList();
-        foreach (var busy in byEngine)
+        foreach (var same in databases.GroupBy(found => found.Engine).ToList())
         {
             try
             {
-                result = await CopyAsync(nodes, result, busy.Key.FileCopy!, [.. busy], cancellationToken);
+                result = await CopyAsync(nodes, result, same.Key.FileCopy!, [.. same], cancellationToken);
             }
             catch (DrException exception) when (GroupCopy.IsExpected(exception))
             {
-                result = WithFailures(result, busy.ToDictionary(found => found.Path, _ => exception));
+                result = WithFailures(
+                    result,
+                    same.DistinctBy(found => found.Path).ToDictionary(found => found.Path, _ => exception)
+                );
             }
         }
 
@@ -36,31 +39,21 @@ internal static class BusyFileCopy
         CancellationToken cancellationToken
     )
     {
-        var snapshot = result.Fresh!;
-        var node = await nodes.OnAsync(snapshot.Node);
-        var editor = await nodes.EditAsync(snapshot);
-        var copied = await method.RunAsync(node.Node, result.SameVolume!, busy, editor, cancellationToken);
-        result = WithFailures(result, copied.Failures) with { Fresh = await editor.SaveAsync(cancellationToken) };
-
-        // A database that the snapshot lacks is new, and is left to the next backup. If another one has vanished, it may be that one.
-        if (result.Scan.Vanished.Any(found => found.Engine.FileCopy == method))
+        var node = (await nodes.OnAsync(result.Fresh!.Node)).Node;
+        var editor = await nodes.EditAsync(result);
+        var startedAt = node.Clock.GetUtcNow();
+        var failures = await method.RunAsync(node, result.SameVolume!, busy, editor, cancellationToken);
+        var copied = busy.Select(found => found.Path).Except(failures.Keys).ToDictionary(path => path, _ => startedAt);
+        return WithFailures(result, failures) with
         {
-            return WithFailures(result, copied.Absent.ToDictionary(path => path, _ => Moved()));
-        }
-
-        var present = result.Scan.Databases.Where(found => !copied.Absent.Contains(found.Path));
-        return result with { Scan = result.Scan with { Databases = [.. present] } };
+            Fresh = await editor.SaveAsync(cancellationToken),
+            FileCopies = result.FileCopies.Concat(copied).ToDictionary(),
+        };
     }
-
-    private static DrException Moved() =>
-        new SourceUnavailableException(
-            "it seems to have been moved during the backup, and is not in the snapshot",
-            "run the backup again"
-        );
 
     private static CopyResult WithFailures(CopyResult result, IReadOnlyDictionary<string, DrException> failures) =>
         result with
         {
-            FileCopyFailures = result.FileCopyFailures.UnionBy(failures, failure => failure.Key).ToDictionary(),
+            FileCopyFailures = result.FileCopyFailures.Concat(failures).ToDictionary(),
         };
 }

@@ -26,11 +26,34 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
 
     public bool HasHook { get; init; }
 
+    /// <summary>See <see cref="SendBaseline"/>. Null if nothing needs to be compared with it.</summary>
+    public byte[]? Baseline { get; init; }
+
+    /// <inheritdoc cref="PassResult.IsSameAsParent"/>
+    public bool IsSameAsParent { get; init; }
+
+    /// <summary>Its files are a state that existed, apart from the <see cref="Covered"/> ones.</summary>
+    public bool IsConverged { get; init; }
+
+    /// <summary>Why it lacks the moment of its namespace; null if it has that, or if Dr has not tried.</summary>
+    public DrException? MomentFailure { get; init; }
+
     public bool IsPaused { get; init; }
 
     public DrException? PauseFailure { get; init; }
 
-    /// <summary>By path: why a database that <see cref="NeedsFileCopy"/> did not get one.</summary>
+    /// <summary>Whether its inconsistency causes no warning.</summary>
+    public bool IsAcknowledged => Wanted.MayBeInconsistent || (Wanted.IgnoresDatabases && PauseFailure is null);
+
+    /// <summary>Prefixes of the paths whose changes do not matter, because a database has its own copy of them or rebuilds them.</summary>
+    public IReadOnlyList<string> Covered =>
+        [.. Wanted.Owned, .. Scan.Databases.SelectMany(CoveredPathsOf).Select(path => $"{path}/")];
+
+    /// <summary>By path: when the <see cref="IFileCopy"/> of a database began.</summary>
+    public IReadOnlyDictionary<string, DateTimeOffset> FileCopies { get; init; } =
+        new Dictionary<string, DateTimeOffset>();
+
+    /// <summary>By path: why the <see cref="IFileCopy"/> of a database has failed.</summary>
     public IReadOnlyDictionary<string, DrException> FileCopyFailures { get; init; } =
         new Dictionary<string, DrException>();
 
@@ -77,12 +100,12 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
 
     private string? Anomaly => Fresh is null ? null : Wanted.AnomalyOf(Fresh, IsHalfRestored);
 
-    /// <summary>Whether a database must be copied again, by the <see cref="IFileCopy"/> of its engine.</summary>
-    public bool NeedsFileCopy(FoundDatabase found) =>
+    /// <summary>Whether the <see cref="IFileCopy"/> of a database can still be tried.</summary>
+    public bool AllowsFileCopy(FoundDatabase found) =>
         found.Engine.FileCopy is not null
-        && Fresh is not null
         && Wanted.CopiesDatabases
-        && Scan.HasChanged(found.Engine, found.Path);
+        && !FileCopies.ContainsKey(found.Path)
+        && !FileCopyFailures.ContainsKey(found.Path);
 
     /// <param name="isLost">No point will name its snapshot.</param>
     public CapturedVolume ToCaptured(ClusterName cluster, bool isLost = false) =>
@@ -91,6 +114,12 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
             Unaccepted = Unaccepted,
             LeftOut = WhyLeftOut(),
         };
+
+    private IEnumerable<string> CoveredPathsOf(FoundDatabase found) =>
+        [
+            .. found.Engine.FileCopy?.RebuiltPathsOf(found.Path) ?? [],
+            .. FileCopies.ContainsKey(found.Path) ? found.Engine.PathsOf(found.Path) : [],
+        ];
 
     private string? WhyLeftOut() =>
         this switch
@@ -126,10 +155,7 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
             );
         }
 
-        if (
-            Snapshot is { Inconsistency: { } inconsistency } snapshot
-            && (!Wanted.IgnoresDatabases || PauseFailure is not null)
-        )
+        if (Snapshot is { Inconsistency: { } inconsistency } snapshot && !IsAcknowledged)
         {
             var cause = snapshot.IsStale ? null : Inconsistency;
             yield return FirstLineUnsealed(

@@ -111,7 +111,7 @@ internal sealed class DatabaseCheck(VolumeOptions options, VolumeSurvey survey, 
         }
         catch (DrException exception) when (GroupCopy.IsExpected(exception))
         {
-            AddPlain(wanted, server.Engine, server.Data.Path, exception, isRunning: true);
+            AddPlain(wanted, server.Engine, server.Data.Path, exception);
         }
     }
 
@@ -214,28 +214,28 @@ internal sealed class DatabaseCheck(VolumeOptions options, VolumeSurvey survey, 
             return;
         }
 
-        // Whether it is written to shows only during a backup.
-        AddPlain(wanted, found.Engine, found.Path, VolumeConsistency.NoMechanism(found.Engine), isRunning: false);
+        AddPlain(wanted, found.Engine, found.Path, null);
     }
 
-    private void AddPlain(WantedVolume wanted, DatabaseEngine engine, string path, DrException why, bool isRunning)
+    /// <param name="why">Why its running server cannot be copied by its own mechanism; null if it has no such server.</param>
+    private void AddPlain(WantedVolume wanted, DatabaseEngine engine, string path, DrException? why)
     {
         var name = wanted.Volume.Name;
-        var reason = OneLine(why);
+        var reason = why is null ? "" : $": {OneLine(why)}";
         var chosen = wanted switch
         {
             { Hook: { } hook } => $"between the commands of {hook.Key}",
-            { Pause: not null } => "while its pods are paused",
+            { Pause: not null } => "with the other files, and while its pods are paused if it is too busy for that",
             { IgnoresDatabases: true } => "file by file, as volumes.ignoreDatabases says",
             _ => null,
         };
         Add(
             $"{name}:/{path}",
-            $"{engine.Name} is copied {chosen ?? $"file by file, which is safe only while it is idle: {reason}"}"
+            $"{engine.Name} is copied {chosen ?? $"with the other files, as a crash would leave them{reason}"}"
         );
-        if (chosen is null && isRunning)
+        if (chosen is null && why is not null && !wanted.MayBeInconsistent)
         {
-            var message = $"{engine.Name} at /{path} will be copied file by file, and may then be unusable: {reason}";
+            var message = $"{engine.Name} at /{path} will be copied file by file, and may then be unusable{reason}";
             list.Find([new Finding(Severity.Warning, Codes.Volumes.Inconsistent, name, message, why.Hint)]);
         }
     }

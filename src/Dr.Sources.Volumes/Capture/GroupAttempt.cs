@@ -1,39 +1,76 @@
 using Dr.Errors;
 using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Editing;
+using Dr.Sources.Volumes.Moments;
 
 namespace Dr.Sources.Volumes.Capture;
 
-/// <summary>One attempt of a <see cref="GroupCopy"/>: it starts the copies of the servers, reads the volumes, and completes the snapshots.</summary>
+/// <summary>One attempt of a <see cref="GroupCopy"/>: it starts the copies of the servers and reads the volumes. After the moment, it completes the snapshots.</summary>
 /// <param name="copied">The volumes that have a result already. They are read again only for a server.</param>
 internal sealed class GroupAttempt(NodeCopies nodes, IReadOnlyList<WantedVolume> volumes, IReadOnlyList<string> copied)
+    : IAsyncDisposable
 {
     private readonly List<IServerCopy> _copies = [];
     private readonly Dictionary<string, IServerLogin> _logins = [];
     private readonly Dictionary<string, CopyResult> _results = [];
     private readonly Dictionary<string, SnapshotEditor> _editors = [];
+    private readonly Dictionary<IServerCopy, DateTimeOffset> _copiedAt = [];
+    private bool _isDisposed;
 
-    public async Task<AttemptResult> RunAsync(IEnumerable<DatabaseServer> servers, CancellationToken cancellationToken)
+    /// <summary>Replicas first.</summary>
+    public IReadOnlyList<IServerCopy> Copies => [.. _copies.OrderBy(copy => !copy.IsReplica)];
+
+    /// <summary>The volumes whose snapshots lack what restic has left out for a server, until they are finished.</summary>
+    public IReadOnlyList<string> Unfinished => [.. Served.Where(name => _results[name].Fresh is not null)];
+
+    private HashSet<string> Served => [.. _copies.SelectMany(copy => copy.Server.Volumes)];
+
+    public async Task<AttemptResult> ReadAsync(IEnumerable<DatabaseServer> servers, CancellationToken cancellationToken)
     {
-        try
+        var refusals = await StartAsync(servers, cancellationToken);
+        await ReadVolumesAsync(Served);
+        var interruption = await RunStepsAsync(async copy =>
         {
-            var refusals = await StartAsync(servers, cancellationToken);
-            var served = _copies.SelectMany(copy => copy.Server.Volumes).ToHashSet();
-            await ReadVolumesAsync(served);
-            if (await FinishAsync(cancellationToken) is { } interruption)
-            {
-                return new AttemptResult([.. _results.Values], _logins, refusals)
-                {
-                    Interruption = interruption,
-                    Unusable = [.. served.Where(name => _results[name].Fresh is not null)],
-                };
-            }
+            RequireRead(copy.Server);
+            await copy.StopAsync(cancellationToken);
+        });
+        return new AttemptResult([.. _results.Values], _logins, refusals, interruption);
+    }
 
-            await SaveAsync(cancellationToken);
-            return new AttemptResult([.. _results.Values], _logins, refusals);
-        }
-        finally
+    /// <returns>See <see cref="AttemptResult.Interruption"/>.</returns>
+    public async Task<ServerFailure?> FinishAsync(MomentResult moment, CancellationToken cancellationToken)
+    {
+        foreach (var name in Served)
         {
+            _editors[name] = await nodes.EditAsync(moment.Volumes[name], isLast: true);
+            await _editors[name].ForgetChangeTimesAsync(moment.Volumes[name].Scan.Changed ?? [], cancellationToken);
+        }
+
+        return TakeMarks(moment.Marks)
+            ?? await RunStepsAsync(
+                copy => copy.AlignAsync(Copies, cancellationToken),
+                copy => copy.FinishAsync(_editors, cancellationToken)
+            );
+    }
+
+    /// <summary>Stores the finished snapshot of a volume.</summary>
+    public async Task<CopyResult> SaveAsync(CopyResult result, CancellationToken cancellationToken) =>
+        _editors.TryGetValue(result.Name, out var editor)
+            ? result with
+            {
+                Fresh = await editor.SaveAsync(cancellationToken),
+            }
+            : result;
+
+    /// <inheritdoc cref="ServerOutcome.CopiedAt"/>
+    public DateTimeOffset? CopiedAt(DatabaseServer server) =>
+        _copies.Find(copy => copy.Server.Key == server.Key) is { } copy ? _copiedAt[copy] : null;
+
+    public async ValueTask DisposeAsync()
+    {
+        if (!_isDisposed)
+        {
+            _isDisposed = true;
             await Task.WhenAll(_copies.Select(copy => copy.DisposeAsync().AsTask()));
         }
     }
@@ -79,9 +116,11 @@ internal sealed class GroupAttempt(NodeCopies nodes, IReadOnlyList<WantedVolume>
     private async Task StartCopyAsync(DatabaseServer server, IServerLogin login, CancellationToken cancellationToken)
     {
         var node = await nodes.OnAsync(server.Process.NodeName);
+        var startedAt = node.Node.Clock.GetUtcNow();
         if (await login.StartAsync(node.Node, cancellationToken) is { } copy)
         {
             _copies.Add(copy);
+            _copiedAt[copy] = startedAt;
         }
     }
 
@@ -102,27 +141,33 @@ internal sealed class GroupAttempt(NodeCopies nodes, IReadOnlyList<WantedVolume>
     {
         var name = wanted.Volume.Name;
         var excluded = _copies.SelectMany(copy => copy.Excluded).Where(entry => entry.Volume == name);
+        var owned = _copies.SelectMany(copy => copy.Owned).Where(entry => entry.Volume == name);
         return wanted with
         {
             Node = _copies.Find(copy => copy.Server.Volumes.Contains(name))?.Server.Process.NodeName ?? wanted.Node,
+            Owned = [.. owned.Select(entry => entry.Prefix)],
             Excluded = [.. excluded.Select(entry => entry.Pattern)],
         };
     }
 
-    /// <returns>The first failure, which ends the attempt for all servers; null if all snapshots are complete.</returns>
-    private async Task<ServerFailure?> FinishAsync(CancellationToken cancellationToken)
+    private ServerFailure? TakeMarks(ServerMarks marks)
     {
-        var copies = _copies.OrderBy(copy => !copy.IsReplica).ToList();
-        Func<IServerCopy, Task>[] steps =
-        [
-            copy => OpenEditorsAsync(copy.Server),
-            copy => copy.StopAsync(cancellationToken),
-            copy => copy.AlignAsync(copies, cancellationToken),
-            copy => copy.FinishAsync(_editors, cancellationToken),
-        ];
+        foreach (var copy in _copies.Where(marks.Times.ContainsKey))
+        {
+            _copiedAt[copy] = marks.Times[copy];
+        }
+
+        return _copies.Find(marks.Failures.ContainsKey) is { } failed
+            ? new(failed.Server, marks.Failures[failed])
+            : null;
+    }
+
+    /// <returns>The first failure, which ends the attempt for all servers; null if there is none.</returns>
+    private async Task<ServerFailure?> RunStepsAsync(params Func<IServerCopy, Task>[] steps)
+    {
         foreach (var step in steps)
         {
-            foreach (var copy in copies)
+            foreach (var copy in Copies)
             {
                 try
                 {
@@ -138,7 +183,7 @@ internal sealed class GroupAttempt(NodeCopies nodes, IReadOnlyList<WantedVolume>
         return null;
     }
 
-    private async Task OpenEditorsAsync(DatabaseServer server)
+    private void RequireRead(DatabaseServer server)
     {
         foreach (var name in server.Volumes)
         {
@@ -149,16 +194,6 @@ internal sealed class GroupAttempt(NodeCopies nodes, IReadOnlyList<WantedVolume>
                     "fix the other findings of this backup, then run it again"
                 );
             }
-
-            _editors[name] = await nodes.EditAsync(fresh);
-        }
-    }
-
-    private async Task SaveAsync(CancellationToken cancellationToken)
-    {
-        foreach (var (name, editor) in _editors)
-        {
-            _results[name] = _results[name] with { Fresh = await editor.SaveAsync(cancellationToken) };
         }
     }
 }
@@ -166,17 +201,12 @@ internal sealed class GroupAttempt(NodeCopies nodes, IReadOnlyList<WantedVolume>
 /// <param name="Results">Of the volumes that the attempt has read.</param>
 /// <param name="Logins">By <see cref="DatabaseServer.Key"/>, of the servers that Dr has logged in to.</param>
 /// <param name="Refusals">The servers whose copy did not start. Their volumes were copied file by file.</param>
+/// <param name="Interruption">The server whose copy failed after it had started; null if none did.</param>
 internal sealed record AttemptResult(
     IReadOnlyList<CopyResult> Results,
     IReadOnlyDictionary<string, IServerLogin> Logins,
-    IReadOnlyList<ServerFailure> Refusals
-)
-{
-    /// <summary>The server whose copy failed after it had started; null if none did.</summary>
-    public ServerFailure? Interruption { get; init; }
-
-    /// <summary>After an interruption: the volumes whose snapshots lack the files that restic has left out for a server.</summary>
-    public IReadOnlyList<string> Unusable { get; init; } = [];
-}
+    IReadOnlyList<ServerFailure> Refusals,
+    ServerFailure? Interruption
+);
 
 internal sealed record ServerFailure(DatabaseServer Server, DrException Reason);

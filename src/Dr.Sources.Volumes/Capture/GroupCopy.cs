@@ -6,12 +6,14 @@ using Dr.Sources.Volumes.Databases;
 namespace Dr.Sources.Volumes.Capture;
 
 /// <summary>Copies volumes that belong together, each database by its own mechanism. Where that fails, a plain copy is kept.</summary>
+/// <param name="hasServers">Whether a server was found when the backup began. Its process is looked up again.</param>
 internal sealed class GroupCopy(
     NodeCopies nodes,
     ServerFinder finder,
     ImageCopies images,
-    IReadOnlyList<WantedVolume> volumes
-)
+    IReadOnlyList<WantedVolume> volumes,
+    bool hasServers
+) : IAsyncDisposable
 {
     // A copy that a restart, a promotion or a new tablespace has spoiled is tried once more. A last attempt then copies file by file.
     private const int MaxServerAttempts = 2;
@@ -26,38 +28,81 @@ internal sealed class GroupCopy(
     private readonly HashSet<string> _interrupted = [];
 
     private IReadOnlyList<DatabaseServer> _servers = [];
+    private GroupAttempt? _attempt;
+    private int _interruptions;
 
-    /// <param name="hasServers">Whether a server was found when the backup began. Its process is looked up again.</param>
-    public async Task<List<CopyResult>> RunAsync(bool hasServers, CancellationToken cancellationToken)
+    public IReadOnlyList<WantedVolume> Volumes => volumes;
+
+    public bool HasServers => hasServers;
+
+    public IEnumerable<CopyResult> FirstPasses => _results.Values;
+
+    /// <summary>They hold their logs from <see cref="ReadAsync"/> until <see cref="FinishAsync"/>.</summary>
+    public IReadOnlyList<IServerCopy> Copies => _attempt?.Copies ?? [];
+
+    /// <summary>Copies its servers, and reads its volumes. A further call copies only the servers and their volumes again.</summary>
+    public async Task ReadAsync(CancellationToken cancellationToken)
     {
-        for (var attempt = 1; _results.Count < volumes.Count; attempt++)
+        await DiscardAttemptAsync();
+        while (_results.Count < volumes.Count)
         {
             _servers = hasServers ? await finder.FindAsync(volumes, cancellationToken) : [];
-            if (attempt > MaxServerAttempts)
+            if (_interruptions >= MaxServerAttempts)
             {
-                GiveUpServers(all: attempt > MaxServerAttempts + 1);
+                GiveUpServers(all: _interruptions > MaxServerAttempts);
             }
 
-            var servers = _servers.Where(server => !_failures.ContainsKey(server.Key));
-            var result = await new GroupAttempt(nodes, volumes, [.. _results.Keys]).RunAsync(
-                servers,
+            _attempt = new GroupAttempt(nodes, volumes, [.. _results.Keys]);
+            var result = await _attempt.ReadAsync(
+                _servers.Where(server => !_failures.ContainsKey(server.Key)),
                 cancellationToken
             );
-            Record(result, mayRetry: attempt < MaxServerAttempts);
+            Record(result);
+            if (result.Interruption is { } interruption)
+            {
+                await InterruptAsync(interruption);
+            }
+        }
+    }
+
+    /// <summary>Stores the logs of its servers up to the moment, and releases them.</summary>
+    /// <returns>False if it must be read again.</returns>
+    public async Task<bool> FinishAsync(MomentResult moment, CancellationToken cancellationToken)
+    {
+        if (_attempt is not null && await _attempt.FinishAsync(moment, cancellationToken) is { } interruption)
+        {
+            await InterruptAsync(interruption);
+            return false;
         }
 
-        await PauseAsync(cancellationToken);
-        await CopyBusyFilesAsync(cancellationToken);
-        var paused = _results.Values.Where(result => result.IsPaused).Select(result => result.Name).ToList();
+        await DisposeAsync();
+        return true;
+    }
+
+    /// <summary>Stores the finished snapshots, and the programs of their databases.</summary>
+    public async Task<List<CopyResult>> SaveAsync(MomentResult moment, CancellationToken cancellationToken)
+    {
+        var outcomes = _servers
+            .Select(server => new ServerOutcome(
+                server,
+                _attempt?.CopiedAt(server),
+                _failures.GetValueOrDefault(server.Key)
+            ))
+            .ToList();
+        var sharing = _results.Keys.Where(name => moment.Volumes[name].Fresh?.Moment is not null).ToList();
         var results = new List<CopyResult>();
-        foreach (var result in _results.Values)
+        foreach (var volume in _results.Keys.Select(name => moment.Volumes[name]))
         {
-            var recorded = VolumeConsistency.Record(result, _servers, _failures, paused);
-            results.Add(await images.AddAsync(recorded, _servers, cancellationToken));
+            var saved = _attempt is null ? volume : await _attempt.SaveAsync(volume, cancellationToken);
+            results.Add(
+                await images.AddAsync(VolumeConsistency.Record(saved, outcomes, sharing), _servers, cancellationToken)
+            );
         }
 
         return results;
     }
+
+    public ValueTask DisposeAsync() => _attempt?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     public static bool IsExpected(DrException exception) =>
         exception is HostException or SourceUnavailableException or ClusterException;
@@ -84,58 +129,41 @@ internal sealed class GroupCopy(
         }
     }
 
-    private void Record(AttemptResult attempt, bool mayRetry)
+    private void Record(AttemptResult attempt)
     {
         _servers = [.. _servers.Select(found => WithLogin(found, attempt.Logins))];
-        Keep(attempt.Results);
-        _interrupted.UnionWith(attempt.Interruption?.Server.Volumes ?? []);
-        foreach (var name in attempt.Unusable)
+        foreach (var result in attempt.Results)
         {
-            _results.Remove(name);
+            _results[result.Name] = result;
         }
 
         foreach (var refusal in attempt.Refusals)
         {
             _failures[refusal.Server.Key] = refusal.Reason;
         }
+    }
 
+    private async Task InterruptAsync(ServerFailure interruption)
+    {
+        var (server, reason) = interruption;
+        _interrupted.UnionWith(server.Volumes);
         // A volume that could not be copied at all keeps that result, so its server cannot succeed either.
-        if (
-            attempt.Interruption is var (server, reason)
-            && !(mayRetry && server.Volumes.All(attempt.Unusable.Contains))
-        )
+        if (++_interruptions >= MaxServerAttempts || !server.Volumes.All(_attempt!.Unfinished.Contains))
         {
             _failures[server.Key] = reason;
         }
+
+        await DiscardAttemptAsync();
     }
 
-    private async Task PauseAsync(CancellationToken cancellationToken)
+    private async Task DiscardAttemptAsync()
     {
-        var byNode = _results.Values.Where(IsToPause).GroupBy(result => result.Fresh!.Node).ToList();
-        foreach (var onNode in byNode)
+        foreach (var name in _attempt?.Unfinished ?? [])
         {
-            Keep(await PausedCopy.RunAsync(nodes, [.. onNode], cancellationToken));
+            _results.Remove(name);
         }
-    }
 
-    // A hook, or the mechanism of a server, takes precedence.
-    private bool IsToPause(CopyResult result) =>
-        result is { Wanted: { Pause: not null, Hook: null }, Fresh: not null }
-        && !_servers.Any(server => server.Volumes.Contains(result.Name) && !_failures.ContainsKey(server.Key));
-
-    private async Task CopyBusyFilesAsync(CancellationToken cancellationToken)
-    {
-        foreach (var result in _results.Values.ToList())
-        {
-            _results[result.Name] = await BusyFileCopy.RunAsync(nodes, result, cancellationToken);
-        }
-    }
-
-    private void Keep(IEnumerable<CopyResult> results)
-    {
-        foreach (var result in results)
-        {
-            _results[result.Name] = result;
-        }
+        await DisposeAsync();
+        _attempt = null;
     }
 }

@@ -97,8 +97,10 @@ internal sealed class NamespaceCopy(
         // After a repair, restic must look at every file to store the lost data again.
         var isIntact = !survey.Site.MayHaveDamage && !indexes.ListsWithoutIndex.Any() && indexes.InUse.Any();
         var nodes = new NodeCopies(options, context, survey, restic, writer, Step, cancellationToken);
-        var results = await nodes.CopyAllAsync(_volumes.ConvertAll(wanted => wanted with { TrustsEarlier = isIntact }));
-
+        var volumes = _volumes.ConvertAll(wanted => wanted with { TrustsEarlier = isIntact });
+        var images = new ImageCopies(nodes, restic.Files, options.Engines, volumes);
+        var copy = new ApplicationCopy(context, nodes, new ServerFinder(options, survey), images, cancellationToken);
+        var results = await copy.RunAsync(volumes);
         var health = new ResticHealth(restic, _storage);
         var snapshots = SnapshotsOf(results).ToList();
         var usedIndexes = indexes.InUse.Concat(writer.Written.Keys).Where(file => file.Type == ResticFile.Index);

@@ -23,8 +23,6 @@ internal sealed class NodeCopies(
     CancellationToken cancellationToken
 )
 {
-    private const int NodesAtOnce = 4;
-
     private readonly ConcurrentDictionary<string, Lazy<Task<VolumeCopy>>> _nodes = new();
 
     /// <exception cref="DrException">The node is unknown, cannot be reached, or cannot run restic and dr-node.</exception>
@@ -49,8 +47,13 @@ internal sealed class NodeCopies(
         }
     }
 
-    public async Task<SnapshotEditor> EditAsync(VolumeSnapshot snapshot) =>
-        new(new ResticDocuments(await restic.ReaderAsync(cancellationToken), writer), snapshot, context.Clock);
+    /// <param name="isLast">The result will have what restic has left out for a server.</param>
+    public async Task<SnapshotEditor> EditAsync(CopyResult result, bool isLast = false)
+    {
+        var documents = new ResticDocuments(await restic.ReaderAsync(cancellationToken), writer);
+        var tag = isLast || result.Wanted.Excluded is [] ? result.Name : StoredPart.Tag;
+        return new SnapshotEditor(documents, result.Fresh!, tag, context.Clock);
+    }
 
     /// <summary>The pods that use these claims now. Their containers may have restarted since the backup began.</summary>
     public async Task<List<ClusterPod>> ReadPodsAsync(IEnumerable<string> claims)
@@ -72,56 +75,5 @@ internal sealed class NodeCopies(
         var node = new NodeRestic(program.Host, options.Directory, restic, context.Random);
         var backup = new NodeBackup(node, program, writer, options.Tools, options.CopyTimeout, context.Progress);
         return new VolumeCopy(new SessionHost(backup, step, context.Clock), options.Engines, survey.Cluster);
-    }
-
-    /// <summary>Copies the volumes of several nodes side by side. A volume that fails never costs another.</summary>
-    public async Task<List<CopyResult>> CopyAllAsync(IReadOnlyList<WantedVolume> volumes)
-    {
-        var finder = new ServerFinder(options, survey);
-        var servers = await finder.FindAsync(volumes, cancellationToken);
-        var served = servers.Select(server => server.Data.Volume.Name).ToHashSet();
-        var images = new ImageCopies(this, restic.Files, options.Engines, volumes);
-        var results = new ConcurrentBag<CopyResult>();
-        await Parallel.ForEachAsync(
-            finder.Group(volumes, servers).GroupBy(group => group[0].Node),
-            new ParallelOptions { MaxDegreeOfParallelism = NodesAtOnce, CancellationToken = cancellationToken },
-            async (groups, stop) =>
-            {
-                foreach (var group in groups)
-                {
-                    group.ForEach(wanted => context.Progress.Report(Started(wanted)));
-                    var hasServers = group.Exists(wanted => served.Contains(wanted.Volume.Name));
-                    foreach (var result in await new GroupCopy(this, finder, images, group).RunAsync(hasServers, stop))
-                    {
-                        results.Add(result);
-                        context.Progress.Report(Ended(result));
-                    }
-                }
-            }
-        );
-        return [.. results];
-    }
-
-    private static RunEvent Started(WantedVolume wanted) =>
-        new(
-            $"volumes/{wanted.Volume.Name}",
-            RunEventKind.Started,
-            $"copy {wanted.Volume.Name} from {wanted.Node ?? "its node"}"
-        );
-
-    private static RunEvent Ended(CopyResult result)
-    {
-        var (kind, text) = result switch
-        {
-            { IsUnused: true } => (RunEventKind.Ended, "not used yet"),
-            { IsCurrent: true } => (RunEventKind.Ended, "not used since its last snapshot"),
-            { IsRemoved: true } => (RunEventKind.Ended, "released"),
-            { Problem: null, Fresh: { } fresh } => (
-                RunEventKind.Ended,
-                $"{HumanText.Count(fresh.Files, "file")}, {HumanText.Size(fresh.Bytes)}, {HumanText.Size(fresh.AddedBytes)} added; {fresh.DescribeConsistency()}"
-            ),
-            _ => (RunEventKind.Failed, result.Problem!.Message.Replace("\n", ": ", StringComparison.Ordinal)),
-        };
-        return new RunEvent($"volumes/{result.Name}", kind, text);
     }
 }

@@ -23,6 +23,9 @@ internal sealed record PassResult
 
     public FileScan Scan { get; init; } = FileScan.None;
 
+    /// <inheritdoc cref="CopyResult.Baseline"/>
+    public byte[]? Baseline { get; init; }
+
     /// <summary>The files of the first listing.</summary>
     public long ListedFiles { get; init; }
 

@@ -59,7 +59,7 @@ internal sealed partial class PodFreeze(NodeSession session, TimeSpan limit) : I
         catch (NodeException exception) when (exception.Kind == FailureKind.Thawed)
         {
             throw new SourceUnavailableException(
-                $"the last pass took longer than the pause of {HumanText.Duration(limit)}",
+                $"setting its last changes aside took longer than the pause of {HumanText.Duration(limit)}",
                 "raise the timeout of its entry under volumes.pause in dr.yaml, or use a hook",
                 exception
             );

@@ -30,18 +30,15 @@ internal sealed class ServerFinder(VolumeOptions options, VolumeSurvey survey)
         return servers;
     }
 
-    /// <summary>The volumes of one server, of a primary and its replicas, and of a pod that is paused form a group. Pure.</summary>
-    public List<List<WantedVolume>> Group(IReadOnlyList<WantedVolume> volumes, IReadOnlyList<DatabaseServer> servers)
+    /// <summary>The volumes of one server, and those of a primary and its replicas, form a group. Pure.</summary>
+    public static List<List<WantedVolume>> Group(
+        IReadOnlyList<WantedVolume> volumes,
+        IReadOnlyList<DatabaseServer> servers
+    )
     {
         var links = servers
             .GroupBy(server => server.Family ?? server.Key)
-            .Select(family => family.SelectMany(server => server.Volumes))
-            .Concat(
-                from wanted in volumes
-                where wanted.Pause is not null
-                from pod in survey.Cluster.PodsOf(wanted.Volume)
-                group wanted.Volume.Name by pod.Name
-            );
+            .Select(family => family.SelectMany(server => server.Volumes));
         var groups = volumes.Select(wanted => new List<WantedVolume> { wanted }).ToList();
         foreach (var names in links.Select(link => link.ToHashSet()))
         {

@@ -89,6 +89,7 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
             .. options.Acknowledged,
             .. options.MayBeEmpty,
             .. options.IgnoreDatabases,
+            .. options.MayBeInconsistent,
         ];
         return
         [

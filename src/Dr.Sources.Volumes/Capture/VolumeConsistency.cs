@@ -8,13 +8,11 @@ namespace Dr.Sources.Volumes.Capture;
 internal static class VolumeConsistency
 {
     /// <param name="servers">Of the volume's group.</param>
-    /// <param name="failures">By <see cref="DatabaseServer.Key"/>: why a server was not copied by its own mechanism.</param>
-    /// <param name="paused">The volumes whose last pass ran while their pods were frozen.</param>
+    /// <param name="sharing">The volumes of that group that have the moment of the namespace.</param>
     public static CopyResult Record(
         CopyResult result,
-        IReadOnlyList<DatabaseServer> servers,
-        IReadOnlyDictionary<string, DrException> failures,
-        IReadOnlyList<string> paused
+        IReadOnlyList<ServerOutcome> servers,
+        IReadOnlyList<string> sharing
     )
     {
         if (result.Fresh is not { } fresh)
@@ -22,92 +20,137 @@ internal static class VolumeConsistency
             return result;
         }
 
-        var running = servers.SelectMany(server => OfServer(result, server, failures, paused)).ToList();
-        var all = running.Concat(OfFiles(result, [.. running.Select(pair => pair.Database)])).ToList();
-        var torn = all.FindAll(pair => pair.Database.Consistency == Consistency.Changed);
-        var problem = Describe(torn, result.PauseFailure);
+        var running = servers.SelectMany(server => OfServer(result, server, sharing)).ToList();
+        var all = running.Concat(OfFiles(result, running.ConvertAll(copy => copy.Database))).ToList();
+        var databases = all.ConvertAll(copy => copy.Database);
+        var torn = all.FindAll(copy => copy.Database.Consistency == Consistency.Changed);
+        var files = Plain(result, result.Scan.HasChangedApartFrom(result.Covered));
+        var problem = torn.Count > 0 ? OfDatabases(result, torn) : OfOtherFiles(result, files);
         return result with
         {
             Inconsistency = problem,
             Fresh = fresh with
             {
-                Consistency = problem is null
-                    ? OfVolume(result, all.Select(pair => pair.Database))
-                    : Consistency.Changed,
-                Databases = all.Count == 0 ? null : [.. all.Select(pair => pair.Database)],
+                CapturedAt = databases
+                    .Select(database => database.CopiedAt ?? fresh.CapturedAt)
+                    .Append(fresh.CapturedAt)
+                    .Min(),
+                Consistency = OfVolume(files, databases.ConvertAll(database => database.Consistency)),
+                Databases = all.Count == 0 ? null : databases,
                 IgnoresDatabases = result.Wanted.IgnoresDatabases,
+                MayBeInconsistent = result.Wanted.MayBeInconsistent,
                 Inconsistency = problem?.Message.Split('\n')[0],
                 LastConsistentPoint = problem is null && !fresh.IsIncomplete ? null : result.Wanted.LastConsistentPoint,
             },
         };
     }
 
-    /// <summary>Why a database that is known only by its files is copied file by file.</summary>
-    public static DrException NoMechanism(DatabaseEngine engine) =>
-        new SourceUnavailableException(
-            engine.Server is not null ? "its server was not found on the node" : "Dr has no online backup for it",
-            "list the volume under volumes.pause or volumes.hooks in dr.yaml; if its data is disposable, under volumes.ignoreDatabases"
-        );
+    public static string PauseHint(WantedVolume wanted) =>
+        $"to freeze its pods for a moment, add {Setting("pause", wanted)}";
 
-    private static IEnumerable<(SnapshotDatabase Database, DrException? Why)> OfServer(
-        CopyResult result,
-        DatabaseServer server,
-        IReadOnlyDictionary<string, DrException> failures,
-        IReadOnlyList<string> paused
-    )
+    private static string Setting(string key, WantedVolume wanted)
     {
-        // Its volumes are read one after another, so it may have written to one that looks unchanged.
-        var isSpread = server.Volumes.Count > 1;
-        var failure = failures.GetValueOrDefault(server.Key);
-        return from database in server.On(result.Name, Consistency.Database)
-            let plain = isSpread && !result.HasHook && server.Volumes.Except(paused).Any()
-                ? Consistency.Changed
-                : Plain(result, result.Scan.HasChanged(server.Engine, database.Path))
-            let known = result.Scan.Complete(database)
-            select (failure is null ? known : known with { Consistency = plain }, failure);
+        var selector = wanted.Volume.Claim is { } claim ? $"claim: {claim}" : $"volume: {wanted.Volume.Volume}";
+        return $"`{key}: [{{{selector}}}]` to volumes in dr.yaml";
     }
 
-    private static IEnumerable<(SnapshotDatabase Database, DrException? Why)> OfFiles(
+    private static IEnumerable<DatabaseCopy> OfServer(
         CopyResult result,
-        IReadOnlyList<SnapshotDatabase> running
-    ) =>
-        from found in result.Scan.Databases
-        where !running.Any(found.BelongsTo)
-        let failure = result.FileCopyFailures.GetValueOrDefault(found.Path)
-        let consistency = result.NeedsFileCopy(found) && failure is null
-            ? Consistency.Database
-            : Plain(result, result.Scan.HasChanged(found.Engine, found.Path))
-        select (
-            new SnapshotDatabase(found.Engine.Name, found.Path, consistency) { Version = found.Version },
-            (DrException?)(failure ?? NoMechanism(found.Engine))
-        );
+        ServerOutcome outcome,
+        IReadOnlyList<string> sharing
+    )
+    {
+        var (server, copiedAt, failure) = outcome;
+        var lacksData = failure is not null && server.HasDataElsewhere && result.Wanted.CopiesDatabases;
+        // It may have written to a volume that looks unchanged, while another one was read.
+        var isSpread = server.Volumes.Count > 1;
+        var isTorn = lacksData || (isSpread && !result.HasHook && server.Volumes.Except(sharing).Any());
+        foreach (var database in server.On(result.Name, Consistency.Database).Select(result.Scan.Complete))
+        {
+            var plain = isTorn
+                ? Consistency.Changed
+                : Plain(
+                    result,
+                    (isSpread && result.IsConverged) || result.Scan.HasChanged(server.Engine, database.Path)
+                );
+            yield return copiedAt is null
+                ? new(database with { Consistency = plain }, failure, lacksData)
+                : new(database with { CopiedAt = copiedAt == result.Fresh!.Moment ? null : copiedAt }, null);
+        }
+    }
 
-    private static Consistency OfVolume(CopyResult result, IEnumerable<SnapshotDatabase> databases) =>
-        databases.Any(database => database.Consistency == Consistency.Database)
-            ? Consistency.Database
-            : Plain(result, hasChanged: !result.Scan.IsUnchanged);
+    private static IEnumerable<DatabaseCopy> OfFiles(CopyResult result, List<SnapshotDatabase> running)
+    {
+        foreach (var found in result.Scan.Databases.Where(found => !running.Exists(found.BelongsTo)))
+        {
+            var hasChanged = result.Scan.HasChanged(found.Engine, found.Path);
+            // The files in the directory of a server are those of the first pass.
+            var plain =
+                hasChanged && FileScan.HasPrefix(found.Path, result.Wanted.Owned)
+                    ? Consistency.Changed
+                    : Plain(result, hasChanged);
+            var database = new SnapshotDatabase(found.Engine.Name, found.Path, plain) { Version = found.Version };
+            yield return result.FileCopies.TryGetValue(found.Path, out var copiedAt)
+                ? new(database with { Consistency = Consistency.Database, CopiedAt = copiedAt }, null)
+                : new(database, result.FileCopyFailures.GetValueOrDefault(found.Path));
+        }
+    }
+
+    private static Consistency OfVolume(Consistency files, List<Consistency> databases)
+    {
+        if (files == Consistency.Changed || databases.Contains(Consistency.Changed))
+        {
+            return Consistency.Changed;
+        }
+
+        return databases.Contains(Consistency.Database) ? Consistency.Database : files;
+    }
 
     private static Consistency Plain(CopyResult result, bool hasChanged) =>
         result switch
         {
             { HasHook: true } => Consistency.Hook,
             { IsPaused: true } => Consistency.Paused,
-            _ => hasChanged ? Consistency.Changed : Consistency.Unchanged,
+            _ when !hasChanged => Consistency.Unchanged,
+            _ => result.IsConverged ? Consistency.Converged : Consistency.Changed,
         };
 
-    private static SourceUnavailableException? Describe(
-        List<(SnapshotDatabase Database, DrException? Why)> torn,
-        DrException? pauseFailure
-    )
+    private static SourceUnavailableException OfDatabases(CopyResult result, List<DatabaseCopy> torn)
     {
-        if ((pauseFailure ?? torn.FirstOrDefault().Why) is not { } why)
+        var (first, failure, lacksData) = torn[0];
+        var which = $"{first}{(torn.Count > 1 ? $" (and {torn.Count - 1} more)" : "")}";
+        return lacksData
+            ? Problem(result, $"{which} may have data that its files on the volume lack", failure)
+            : Problem(
+                result,
+                $"{which} may be unusable, because its files changed while they were copied",
+                result.PauseFailure ?? failure ?? result.MomentFailure
+            );
+    }
+
+    // An incomplete snapshot has a warning already.
+    private static SourceUnavailableException? OfOtherFiles(CopyResult result, Consistency files)
+    {
+        if (files == Consistency.Changed && !result.Fresh!.IsIncomplete)
         {
-            return null;
+            return Problem(result, "its files are not of one moment", result.MomentFailure);
         }
 
-        var what = torn is [var (first, _), ..]
-            ? $"{first}{(torn.Count > 1 ? $" (and {torn.Count - 1} more)" : "")} changed while it was copied file by file, and may be unusable"
-            : "its files changed while they were copied";
-        return new($"{what}: {why.Message}", why.Hint);
+        return result is { MomentFailure: not null, Wanted.SharesMoment: true }
+            ? Problem(result, "its files are not of the same moment as the rest of its namespace", result.MomentFailure)
+            : null;
     }
+
+    private static SourceUnavailableException Problem(CopyResult result, string what, DrException? why) =>
+        new(
+            why is null ? what : $"{what}: {why.Message}",
+            $"{why?.Hint ?? "find the process that writes to the volume, or use a hook"}; to accept such backups, add {Setting("acknowledgeInconsistent", result.Wanted)}"
+        );
+
+    /// <param name="Failure">Of its own mechanism.</param>
+    private sealed record DatabaseCopy(SnapshotDatabase Database, DrException? Failure, bool LacksData = false);
 }
+
+/// <param name="CopiedAt">Its own copy has all that was committed before this time; null if it has no such copy.</param>
+/// <param name="Failure">Why it has none; null if it needs none.</param>
+internal sealed record ServerOutcome(DatabaseServer Server, DateTimeOffset? CopiedAt, DrException? Failure);

@@ -18,46 +18,17 @@ internal sealed class VolumeCopy(SessionHost node, EngineCatalog engines, Cluste
 
     private string Repository => node.Backup.Restic.Files.Repository;
 
-    /// <summary>Copies a volume again, and reads only the files that changed since that copy.</summary>
-    public async Task<CopyResult> RepeatAsync(CopyResult first, CancellationToken cancellationToken)
-    {
-        var parent = first.Fresh!.Snapshot;
-        var request = RequestFor(first.Wanted, first.Mount, parent, isFrozen: true) with { Volume = first.SameVolume! };
-        var last = await RunAsync(first.Wanted, first.Mount, parent, request, cancellationToken);
-        return last with
-        {
-            Fresh = last.Fresh is { } fresh
-                ? fresh with
-                {
-                    AddedBytes = fresh.AddedBytes + first.Fresh.AddedBytes,
-                }
-                : null,
-        };
-    }
-
     /// <param name="mount">For a volume that is not a directory of the node: a pod that uses it, and where it is mounted for that pod.</param>
     /// <exception cref="HostException">The node cannot be reached, or the time is over.</exception>
     /// <exception cref="SourceUnavailableException">The hook cannot run.</exception>
-    public Task<CopyResult> RunAsync(
+    public async Task<CopyResult> RunAsync(
         WantedVolume wanted,
         (ClusterPod Pod, string Point)? mount,
         CancellationToken cancellationToken
     )
     {
-        var earlier = wanted.Earlier;
-        var isParent = earlier?.Repository == Repository && (mount is not null || earlier.Node == wanted.Node);
-        var parent = isParent ? earlier!.Snapshot : null;
-        return RunAsync(wanted, mount, parent, RequestFor(wanted, mount, parent, isFrozen: false), cancellationToken);
-    }
-
-    private async Task<CopyResult> RunAsync(
-        WantedVolume wanted,
-        (ClusterPod Pod, string Point)? mount,
-        string? parent,
-        PassRequest request,
-        CancellationToken cancellationToken
-    )
-    {
+        var parent = ParentOf(wanted, isMount: mount is not null);
+        var request = RequestFor(wanted, mount, parent);
         var startedAt = node.Clock.GetUtcNow();
         var directories = mount is null
             ? await NodeDirectories.ReadAsync(Host, [wanted.Volume.Path!], cancellationToken)
@@ -93,17 +64,21 @@ internal sealed class VolumeCopy(SessionHost node, EngineCatalog engines, Cluste
             HasHook = request.HasHook,
             AfterFailure = pass.AfterFailure,
             Scan = pass.Scan,
+            Baseline = pass.Baseline,
+            IsSameAsParent = pass.IsSameAsParent,
             IsHalfRestored = pass.IsHalfRestored,
             IsAbsent = pass.IsAbsent(isMount: mount is not null),
         };
     }
 
-    private PassRequest RequestFor(
-        WantedVolume wanted,
-        (ClusterPod Pod, string Point)? mount,
-        string? parent,
-        bool isFrozen
-    )
+    private string? ParentOf(WantedVolume wanted, bool isMount) =>
+        (wanted.FirstPass ?? wanted.Earlier) is { } earlier
+        && earlier.Repository == Repository
+        && (isMount || earlier.Node == wanted.Node)
+            ? earlier.Snapshot
+            : null;
+
+    private PassRequest RequestFor(WantedVolume wanted, (ClusterPod Pod, string Point)? mount, string? parent)
     {
         var container = wanted.Hook?.ContainerIn(
             mount is { Pod: var user }
@@ -112,14 +87,16 @@ internal sealed class VolumeCopy(SessionHost node, EngineCatalog engines, Cluste
         );
 
         // An application that waits for the copy must not wait for other processes too.
-        var isBackground = container is null && !isFrozen;
-        var maySkip = isBackground && parent is not null && wanted is { TrustsEarlier: true, Excluded: [] };
+        var isBackground = container is null;
+        var maySkip =
+            isBackground && parent is not null && wanted is { TrustsEarlier: true, Excluded: [], FirstPass: null };
         var volume = new OpenVolume(mount?.Point ?? wanted.Volume.Path!, IsMount: mount is not null);
         return new PassRequest(volume, ResticOptions(wanted, parent, isBackground), wanted.Excluded)
         {
             Before = HookOf(wanted.Hook?.Before),
             After = HookOf(wanted.Hook?.After),
             IsBackground = isBackground,
+            SharesMoment = wanted.SharesMoment,
             KnownDigest = maySkip ? wanted.Earlier!.ListingDigest : null,
         };
 
@@ -167,7 +144,7 @@ internal sealed class VolumeCopy(SessionHost node, EngineCatalog engines, Cluste
             CapturedAt = startedAt,
             Files = files,
             Bytes = (long?)summary["total_bytes_processed"] ?? 0,
-            AddedBytes = (long?)summary["data_added_packed"] ?? 0,
+            AddedBytes = ((long?)summary["data_added_packed"] ?? 0) + (wanted.FirstPass?.AddedBytes ?? 0),
             IsIncomplete = !pass.IsComplete || wanted.UnsharedNodes.Count > 0,
             Mounts = directories?.MountsOf(volume.Path!),
             DirectoryId = directories?.Directories[volume.Path!].Id,

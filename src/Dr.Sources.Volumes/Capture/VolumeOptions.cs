@@ -63,6 +63,9 @@ internal sealed record VolumeOptions(VolumeTools Tools, EngineCatalog Engines) :
     /// <summary>Volumes whose databases are copied file by file, without a warning.</summary>
     public IReadOnlyList<VolumeSelector> IgnoreDatabases { get; init; } = [];
 
+    /// <summary>Volumes that cause no warning if a backup gets no consistent state of them.</summary>
+    public IReadOnlyList<VolumeSelector> MayBeInconsistent { get; init; } = [];
+
     public string Name => VolumesFacts.Source;
 
     public string? LoginFile => Connection?.Kubeconfig;
@@ -173,6 +176,7 @@ internal sealed record VolumeOptions(VolumeTools Tools, EngineCatalog Engines) :
             MayBeEmpty = section.List("mayBeEmpty", VolumeSelector.Bind),
             Hooks = section.List("hooks", VolumeHook.Bind),
             Pauses = section.List("pause", VolumePause.Bind),
+            MayBeInconsistent = section.List("acknowledgeInconsistent", VolumeSelector.Bind),
             IgnoreDatabases = section.List("ignoreDatabases", VolumeSelector.Bind),
         };
     }

@@ -41,6 +41,7 @@ internal sealed class VolumePass(BackupSession session, EngineCatalog engines, P
         // The open volume blocks its unmount, so it is closed before the second hook.
         return result with
         {
+            Baseline = await ReadBaselineAsync(result, cancellationToken),
             Volume = request.Volume with { Path = opened.Path, Identity = opened.Identity },
             VolumeFailure = await CloseAsync(cancellationToken),
             AfterFailure = request.After is null ? null : await RunHookAsync(new RunDeferredHook(), cancellationToken),
@@ -71,6 +72,11 @@ internal sealed class VolumePass(BackupSession session, EngineCatalog engines, P
             return result with { BeforeFailure = failure };
         }
 
+        if (!request.HasHook)
+        {
+            await Node.RequestAsync(new SettleFiles(FileScan.OwnDirectories), cancellationToken);
+        }
+
         var restic = await session.BackUpAsync(
             request.Volume.IsMount ? Path.GetDirectoryName(path)! : "/",
             [.. request.Options, .. Exclusions(path), "--", target],
@@ -79,8 +85,8 @@ internal sealed class VolumePass(BackupSession session, EngineCatalog engines, P
         );
         if (!request.HasHook && restic.ExitCode is 0 or ResticOutput.SomeFilesUnread)
         {
-            var (second, _) = await ListAsync(isBaseline: false, cancellationToken);
-            scan = second.After(scan);
+            (scan, _) = await ListAsync(isBaseline: false, cancellationToken);
+
             if (HasOtherFiles(restic, listing) && scan.IsUnchanged)
             {
                 scan = scan with { Changed = null };
@@ -92,6 +98,18 @@ internal sealed class VolumePass(BackupSession session, EngineCatalog engines, P
             Restic = restic,
             Scan = scan,
         };
+    }
+
+    private async Task<byte[]?> ReadBaselineAsync(PassResult result, CancellationToken cancellationToken)
+    {
+        if (request.HasHook || !result.IsComplete || (result.Scan.IsUnchanged && !request.SharesMoment))
+        {
+            return null;
+        }
+
+        using var baseline = new MemoryStream();
+        await Node.RequestAsync(new SendBaseline(), baseline, cancellationToken);
+        return baseline.ToArray();
     }
 
     // Two equal listings do not show that restic has seen the same files in between.
@@ -180,6 +198,9 @@ internal sealed record PassRequest(OpenVolume Volume, IReadOnlyList<string> Opti
     public Hook? Before { get; init; }
 
     public Hook? After { get; init; }
+
+    /// <inheritdoc cref="WantedVolume.SharesMoment"/>
+    public bool SharesMoment { get; init; }
 
     public bool HasHook => (Before ?? After) is not null;
 

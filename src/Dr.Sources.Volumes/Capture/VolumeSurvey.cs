@@ -228,6 +228,7 @@ internal sealed class VolumeSurvey
                 )
                 {
                     Pause = _options.Pauses.FirstOrDefault(pause => pause.Selector.Matches(volume)),
+                    MayBeInconsistent = IsIn(_options.MayBeInconsistent),
                     IgnoresDatabases = IsIn(_options.IgnoreDatabases),
                     LastConsistentPoint = LastConsistentPointOf(volume),
                     MayBeEmpty = IsIn(_options.MayBeEmpty),

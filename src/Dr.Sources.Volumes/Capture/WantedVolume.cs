@@ -11,11 +11,23 @@ internal sealed record WantedVolume(ClusterVolume Volume, string? Node, VolumeSn
 {
     public bool MayBeEmpty { get; init; }
 
-    /// <summary>Null unless its pods are frozen for a last pass.</summary>
+    /// <summary>Null unless its pods may be frozen.</summary>
     public VolumePause? Pause { get; init; }
 
     /// <summary>Its databases are copied file by file, without a warning.</summary>
     public bool IgnoresDatabases { get; init; }
+
+    /// <inheritdoc cref="VolumeSnapshot.MayBeInconsistent"/>
+    public bool MayBeInconsistent { get; init; }
+
+    /// <summary>Its namespace has another volume, or a database server.</summary>
+    public bool SharesMoment { get; init; }
+
+    /// <summary>For a repeated pass: the snapshot of the first. Otherwise null.</summary>
+    public VolumeSnapshot? FirstPass { get; init; }
+
+    /// <summary>Prefixes of the paths that a server's own copy covers.</summary>
+    public IReadOnlyList<string> Owned { get; init; } = [];
 
     public bool CopiesDatabases => Hook is null && !IgnoresDatabases;
 
@@ -39,7 +51,12 @@ internal sealed record WantedVolume(ClusterVolume Volume, string? Node, VolumeSn
 
     /// <summary>The <see cref="LastConsistentPoint"/> of a volume that has this snapshot in that point.</summary>
     public static RecoveryPointId? ConsistentPointOf(VolumeSnapshot? snapshot, RecoveryPointId? point) =>
-        snapshot is { Consistency: not Consistency.Unknown, Inconsistency: null, IsIncomplete: false }
+        snapshot
+            is {
+                Consistency: not (Consistency.Unknown or Consistency.Changed),
+                Inconsistency: null,
+                IsIncomplete: false
+            }
             ? point
             : snapshot?.LastConsistentPoint;
 

@@ -77,12 +77,31 @@ internal sealed class CopySession : IAsyncDisposable
         ExplainedAsync(_session.ExchangeAsync(line, cancellationToken));
 
     /// <summary>Stores entries of its directory.</summary>
-    public async Task<StoredPart> StoreAsync(IReadOnlyList<string> names, CancellationToken cancellationToken)
+    public Task<StoredPart> StoreAsync(IReadOnlyList<string> names, CancellationToken cancellationToken) =>
+        WhileAliveAsync(
+            StoredPart.StoreAsync(_node.Backup, _node.Step, _reserved.Directory, names, cancellationToken),
+            cancellationToken
+        );
+
+    /// <summary>Stores a file of its directory with zeros from a position on, as <see cref="StoredPart.Output"/>.</summary>
+    public Task<StoredPart> StoreUntilAsync(string name, long position, CancellationToken cancellationToken) =>
+        StoreOutputAsync([NodeCommands.PrintUntil, _reserved.Directory, name, $"{position}"], cancellationToken);
+
+    /// <inheritdoc cref="StoredPart.StoreOutputAsync"/>
+    public Task<StoredPart> StoreOutputAsync(IEnumerable<string> arguments, CancellationToken cancellationToken) =>
+        WhileAliveAsync(
+            StoredPart.StoreOutputAsync(_node.Backup, _node.Step, arguments, cancellationToken),
+            cancellationToken
+        );
+
+    public ValueTask DisposeAsync() => _session.DisposeAsync();
+
+    private async Task<StoredPart> WhileAliveAsync(Task<StoredPart> storing, CancellationToken cancellationToken)
     {
         StoredPart part;
         try
         {
-            part = await StoredPart.StoreAsync(_node.Backup, _node.Step, _reserved.Directory, names, cancellationToken);
+            part = await storing;
         }
         catch (DrException exception) when (exception is SourceUnavailableException or NodeException)
         {
@@ -95,8 +114,6 @@ internal sealed class CopySession : IAsyncDisposable
         await RequestAsync(new Ping(), cancellationToken);
         return part;
     }
-
-    public ValueTask DisposeAsync() => _session.DisposeAsync();
 
     private async Task<T> ExplainedAsync<T>(Task<T> request)
     {

@@ -24,9 +24,6 @@ internal sealed record FileScan(IReadOnlyList<FoundDatabase> Databases, IReadOnl
 
     public static FileScan None { get; } = new([], null);
 
-    /// <summary>The databases of the first listing that the second one lacks. They were deleted or moved.</summary>
-    public IReadOnlyList<FoundDatabase> Vanished { get; init; } = [];
-
     public bool IsUnchanged => Changed is [];
 
     /// <summary>Lists the open volume of a session.</summary>
@@ -56,12 +53,12 @@ internal sealed record FileScan(IReadOnlyList<FoundDatabase> Databases, IReadOnl
     /// <summary>For paths relative to a volume.</summary>
     public static bool IsWithin(string path, string directory) => NodeDirectories.IsWithin($"/{path}", $"/{directory}");
 
-    /// <summary>For a second listing.</summary>
-    public FileScan After(FileScan first) =>
-        this with
-        {
-            Vanished = [.. first.Databases.ExceptBy(Databases.Select(found => found.Path), found => found.Path)],
-        };
+    /// <summary>See <see cref="IgnorePaths"/>.</summary>
+    public static bool HasPrefix(string path, IEnumerable<string> prefixes) =>
+        prefixes.Any(prefix => $"{path}/".StartsWith(prefix, StringComparison.Ordinal));
+
+    public bool HasChangedApartFrom(IReadOnlyList<string> prefixes) =>
+        !prefixes.Contains("") && (Changed?.Any(entry => !HasPrefix(entry, prefixes)) ?? true);
 
     /// <summary>Adds what its files show to the database of a running server. Its program may have the name of a related engine.</summary>
     public SnapshotDatabase Complete(SnapshotDatabase running)

@@ -84,8 +84,12 @@ internal interface IServerCopy : IAsyncDisposable
     /// <summary>Replicas take each step first, so that none ends after its primary.</summary>
     bool IsReplica => false;
 
-    /// <summary>Fixes the moment of the copy.</summary>
+    /// <summary>Completes the copy of its data files.</summary>
     Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Moves the moment of the copy to the present, in a few milliseconds. The last call counts.</summary>
+    /// <returns>False if its engine cannot do that, so that the copy is older than the namespace's files.</returns>
+    Task<bool> MarkAsync(CancellationToken cancellationToken) => Task.FromResult(false);
 
     /// <summary>Adjusts that moment to those of the other servers of the group.</summary>
     Task AlignAsync(IReadOnlyList<IServerCopy> group, CancellationToken cancellationToken) => Task.CompletedTask;

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Dr.Errors;
 using Dr.Sources.Volumes.Gateway;
 using Dr.Sources.Volumes.Restic;
 
@@ -13,8 +14,12 @@ internal sealed class ResticDocuments(ResticReader reader, ResticWriter writer)
     public const string DataBlob = "data";
     public const string TreeBlob = "tree";
 
+    // About 250,000 entries. A directory is edited in memory.
+    private const long MaxTreeBytes = 100 << 20;
+
     private readonly HashSet<ResticFile> _indexes = [];
     private readonly Dictionary<string, StoredBlob> _trees = [];
+    private readonly HashSet<string> _tooLarge = [];
 
     public static string IdOf(byte[] content) => Convert.ToHexStringLower(SHA256.HashData(content));
 
@@ -22,11 +27,19 @@ internal sealed class ResticDocuments(ResticReader reader, ResticWriter writer)
         JsonNode.Parse(await reader.ReadAsync(new ResticFile(ResticFile.Snapshots, id), cancellationToken))!;
 
     /// <summary>The entries of a directory.</summary>
-    public async Task<List<JsonObject>> ReadTreeAsync(string id, CancellationToken cancellationToken)
+    public async Task<List<JsonElement>> ReadTreeAsync(string id, CancellationToken cancellationToken)
     {
-        var content = await reader.ReadAsync(await FindTreeAsync(id, cancellationToken), cancellationToken);
-        var nodes = JsonNode.Parse(content)!["nodes"]?.AsArray() ?? [];
-        return [.. nodes.Select(node => node!.DeepClone().AsObject())];
+        var blob = await FindTreeAsync(id, cancellationToken);
+        if (_tooLarge.Contains(id))
+        {
+            throw new SourceUnavailableException(
+                "a directory that changed has too many entries",
+                "spread its files over subdirectories, or use a hook"
+            );
+        }
+
+        var tree = JsonElement.Parse(await reader.ReadAsync(blob, cancellationToken));
+        return tree.GetProperty("nodes") is { ValueKind: JsonValueKind.Array } nodes ? [.. nodes.EnumerateArray()] : [];
     }
 
     /// <returns>Its id.</returns>
@@ -125,6 +138,11 @@ internal sealed class ResticDocuments(ResticReader reader, ResticWriter writer)
     {
         foreach (var blob in pack.Blobs.Where(blob => blob.Type == TreeBlob))
         {
+            if (Math.Max(blob.Length, blob.UncompressedLength) > MaxTreeBytes)
+            {
+                _tooLarge.Add(blob.Id);
+            }
+
             _trees[blob.Id] = new StoredBlob(
                 new(ResticFile.Data, pack.Id),
                 blob.Offset,

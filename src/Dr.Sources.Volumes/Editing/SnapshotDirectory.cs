@@ -8,7 +8,9 @@ namespace Dr.Sources.Volumes.Editing;
 internal sealed class SnapshotDirectory
 {
     private readonly ResticDocuments _documents;
-    private readonly SortedDictionary<string, JsonObject> _nodes = new(StringComparer.Ordinal);
+
+    // As objects, the entries would take several times the memory.
+    private readonly SortedDictionary<string, JsonElement> _nodes = new(StringComparer.Ordinal);
     private readonly Dictionary<string, SnapshotDirectory> _opened = [];
     private readonly List<byte[]> _contents = [];
     private (long Files, long Bytes) _growth;
@@ -21,6 +23,9 @@ internal sealed class SnapshotDirectory
     /// <summary>What the changes in it and below it have added; negative if they removed more.</summary>
     public (long Files, long Bytes) Growth => _opened.Values.Select(child => child.Growth).Aggregate(_growth, Sum);
 
+    /// <summary>Replaces its own entry in its parent; null to keep that.</summary>
+    public JsonObject? Metadata { get; set; }
+
     public static async Task<SnapshotDirectory> ReadAsync(
         ResticDocuments documents,
         string tree,
@@ -30,13 +35,16 @@ internal sealed class SnapshotDirectory
         var directory = new SnapshotDirectory(documents);
         foreach (var node in await documents.ReadTreeAsync(tree, cancellationToken))
         {
-            directory._nodes[TreeName.KeyOfQuoted($"{node["name"]}")] = node;
+            directory._nodes[TreeName.KeyOfQuoted($"{node.GetProperty("name")}")] = node;
         }
 
         return directory;
     }
 
     public bool Has(string name) => _nodes.ContainsKey(TreeName.KeyOf(name));
+
+    /// <returns>A copy; null if there is no such entry.</returns>
+    public JsonObject? NodeOf(string key) => _nodes.TryGetValue(key, out var node) ? JsonObject.Create(node) : null;
 
     /// <param name="path">Relative to this directory; empty for itself.</param>
     /// <exception cref="SourceUnavailableException">It is missing, or is not a directory.</exception>
@@ -62,9 +70,32 @@ internal sealed class SnapshotDirectory
     /// <returns>Null if the entry is not a directory.</returns>
     public async Task<SnapshotDirectory?> ChildAsync(string key, CancellationToken cancellationToken) =>
         _opened.TryGetValue(key, out var child) ? child
-        : _nodes.GetValueOrDefault(key)?["subtree"] is { } tree
-            ? _opened[key] = await ReadAsync(_documents, $"{tree}", cancellationToken)
+        : NodeOf(key)?["subtree"] is { } tree ? _opened[key] = await ReadAsync(_documents, $"{tree}", cancellationToken)
         : null;
+
+    /// <summary>Replaces an entry with an empty directory, which needs <see cref="Metadata"/>.</summary>
+    public async Task<SnapshotDirectory> CreateAsync(string key, CancellationToken cancellationToken)
+    {
+        await PutAsync(key, [], cancellationToken);
+        return _opened[key] = new SnapshotDirectory(_documents);
+    }
+
+    public async Task PutAsync(string key, JsonObject node, CancellationToken cancellationToken)
+    {
+        await RemoveKeyAsync(key, cancellationToken);
+        Set(key, node);
+        _growth = Sum(_growth, await SizeAsync(key, cancellationToken));
+    }
+
+    /// <summary>Makes the next backup read a file. restic skips one that has the inode, the size and the times of the last snapshot.</summary>
+    public void ForgetChangeTime(string name)
+    {
+        var key = TreeName.KeyOf(name);
+        if (NodeOf(key) is { } node && node["content"] is not null && node.Remove("ctime"))
+        {
+            Set(key, node);
+        }
+    }
 
     public Task RemoveAsync(string name, CancellationToken cancellationToken) =>
         RemoveKeyAsync(TreeName.KeyOf(name), cancellationToken);
@@ -90,16 +121,23 @@ internal sealed class SnapshotDirectory
         CancellationToken cancellationToken
     )
     {
-        var node = model._nodes[TreeName.KeyOf(like)].DeepClone().AsObject();
+        var node = model.NodeOf(TreeName.KeyOf(like))!;
         (node["size"], node["links"]) = (content.LongLength, 1);
         node["content"] = content.Length == 0 ? [] : new JsonArray(ResticDocuments.IdOf(content));
         _contents.AddRange(content.Length == 0 ? [] : [content]);
-        await PutAsync(name, node, cancellationToken);
+        await ReplaceFileAsync(name, node, cancellationToken);
     }
 
     /// <summary>Takes a file of another snapshot, under a new name.</summary>
     public Task TakeAsync(string name, SnapshotDirectory other, string from, CancellationToken cancellationToken) =>
-        PutAsync(name, other._nodes[TreeName.KeyOf(from)].DeepClone().AsObject(), cancellationToken);
+        ReplaceFileAsync(name, other.NodeOf(TreeName.KeyOf(from))!, cancellationToken);
+
+    /// <summary>Gives one of its files the content of a file of another snapshot.</summary>
+    public Task TakeContentAsync(string name, SnapshotDirectory other, string from, CancellationToken cancellationToken)
+    {
+        var node = TreeNode.WithContent(NodeOf(TreeName.KeyOf(name))!, other.NodeOf(TreeName.KeyOf(from)));
+        return ReplaceFileAsync(name, node, cancellationToken);
+    }
 
     /// <summary>Takes all entries of a directory of another snapshot. Directories that both have are merged.</summary>
     public async Task MergeAsync(SnapshotDirectory other, CancellationToken cancellationToken)
@@ -116,7 +154,7 @@ internal sealed class SnapshotDirectory
             }
 
             await RemoveKeyAsync(key, cancellationToken);
-            _nodes[key] = node.DeepClone().AsObject();
+            _nodes[key] = node;
             _growth = Sum(_growth, await other.SizeAsync(key, cancellationToken));
         }
     }
@@ -127,7 +165,9 @@ internal sealed class SnapshotDirectory
     {
         foreach (var (key, child) in _opened)
         {
-            _nodes[key]["subtree"] = child.Serialize(blobs);
+            var node = child.Metadata ?? NodeOf(key)!;
+            node["subtree"] = child.Serialize(blobs);
+            Set(key, node);
         }
 
         byte[] tree = [.. JsonSerializer.SerializeToUtf8Bytes(new { nodes = _nodes.Values }), (byte)'\n'];
@@ -136,27 +176,12 @@ internal sealed class SnapshotDirectory
         return ResticDocuments.IdOf(tree);
     }
 
-    private async Task PutAsync(string name, JsonObject node, CancellationToken cancellationToken)
-    {
-        var key = TreeName.KeyOf(name);
-        node["name"] = TreeName.Quote(name);
-        // restic skips a file that has the inode, size and times of the last snapshot. This content is not that of the file.
-        node.Remove("inode");
-        if (_nodes.GetValueOrDefault(key)?["extended_attributes"] is { } attributes)
-        {
-            node["extended_attributes"] = attributes.DeepClone();
-        }
-
-        await RemoveKeyAsync(key, cancellationToken);
-        _nodes[key] = node;
-        _growth = Sum(_growth, await SizeAsync(key, cancellationToken));
-    }
-
-    private async Task<(long Files, long Bytes)> SizeAsync(string key, CancellationToken cancellationToken)
+    /// <summary>Of an entry, with all that is below it.</summary>
+    public async Task<(long Files, long Bytes)> SizeAsync(string key, CancellationToken cancellationToken)
     {
         if (await ChildAsync(key, cancellationToken) is not { } child)
         {
-            return $"{_nodes[key]["type"]}" == "file" ? (1, (long?)_nodes[key]["size"] ?? 0) : default;
+            return NodeOf(key) is { } node && $"{node["type"]}" == "file" ? (1, (long?)node["size"] ?? 0) : default;
         }
 
         (long, long) size = default;
@@ -166,6 +191,25 @@ internal sealed class SnapshotDirectory
         }
 
         return size;
+    }
+
+    private void Set(string key, JsonObject node)
+    {
+        node["name"] = TreeName.Quote(key);
+        _nodes[key] = JsonSerializer.SerializeToElement(node);
+    }
+
+    private Task ReplaceFileAsync(string name, JsonObject node, CancellationToken cancellationToken)
+    {
+        var key = TreeName.KeyOf(name);
+        // This content is not that of the file on the volume, see ForgetChangeTime.
+        node.Remove("inode");
+        if (NodeOf(key)?["extended_attributes"] is { } attributes)
+        {
+            node["extended_attributes"] = attributes.DeepClone();
+        }
+
+        return PutAsync(key, node, cancellationToken);
     }
 
     private static (long Files, long Bytes) Sum((long Files, long Bytes) left, (long Files, long Bytes) right) =>

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Dr.Errors;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Restic;
 
@@ -8,10 +9,13 @@ namespace Dr.Sources.Volumes.Editing;
 /// Makes one snapshot of a volume from several runs of restic. A database needs that: its log must be read after its other files,
 /// and some of the files that it starts from are never on the volume.
 /// </summary>
-internal sealed class SnapshotEditor(ResticDocuments documents, VolumeSnapshot snapshot, TimeProvider clock)
+internal sealed class SnapshotEditor(ResticDocuments documents, VolumeSnapshot snapshot, string tag, TimeProvider clock)
 {
     private (JsonNode Document, SnapshotDirectory Root)? _original;
     private long _addedBytes;
+
+    /// <summary>The number of its regular files, with the changes so far.</summary>
+    public long Files => snapshot.Files + (_original?.Root.Growth.Files ?? 0);
 
     /// <param name="path">Relative to the volume.</param>
     public async Task<SnapshotDirectory> OpenAsync(string path, CancellationToken cancellationToken)
@@ -25,6 +29,23 @@ internal sealed class SnapshotEditor(ResticDocuments documents, VolumeSnapshot s
     {
         _addedBytes += part.AddedBytes;
         return (await ReadAsync(part.Snapshot, cancellationToken)).Root;
+    }
+
+    /// <summary>For files that were written while restic read them: their last write may not have changed their times.</summary>
+    /// <param name="paths">Relative to the volume.</param>
+    public async Task ForgetChangeTimesAsync(IEnumerable<string> paths, CancellationToken cancellationToken)
+    {
+        foreach (var same in paths.GroupBy(path => Path.GetDirectoryName(path) ?? "", path => Path.GetFileName(path)))
+        {
+            try
+            {
+                same.ToList().ForEach((await OpenAsync(same.Key, cancellationToken)).ForgetChangeTime);
+            }
+            catch (SourceUnavailableException)
+            {
+                // The directory is newer than the snapshot, or too large to edit.
+            }
+        }
     }
 
     /// <summary>Stores the result as a new snapshot, if a directory was opened. The next prune removes the others.</summary>
@@ -42,13 +63,14 @@ internal sealed class SnapshotEditor(ResticDocuments documents, VolumeSnapshot s
             ["tree"] = root.Serialize(blobs),
             ["paths"] = original["paths"]?.DeepClone(),
             ["hostname"] = snapshot.Node,
-            ["tags"] = new JsonArray(snapshot.Name),
+            ["tags"] = new JsonArray(tag),
         };
         var added = await documents.WriteBlobsAsync(blobs, cancellationToken);
         return snapshot with
         {
             Snapshot = await documents.WriteSnapshotAsync(document, cancellationToken),
-            Files = snapshot.Files + root.Growth.Files,
+            ListingDigest = null,
+            Files = Files,
             Bytes = snapshot.Bytes + root.Growth.Bytes,
             AddedBytes = snapshot.AddedBytes + _addedBytes + added,
         };

@@ -11,8 +11,12 @@ internal static partial class TreeName
 
     public static string KeyOfQuoted(string quoted) => Escape().Replace(KeyOf(quoted), match => Unescape(match.Value));
 
-    public static string Quote(string name) =>
-        string.Concat(name.Select(letter => letter is '\\' or '"' or '\n' ? $"\\x{(int)letter:x2}" : $"{letter}"));
+    public static string TextOf(string key) => Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(key));
+
+    public static string Quote(string key) =>
+        string.Concat(
+            key.Select(letter => letter is '\\' or '"' or < ' ' or > '~' ? $"\\x{(int)letter:x2}" : $"{letter}")
+        );
 
     private static string Unescape(string escape) =>
         escape[1] switch

@@ -9,15 +9,18 @@ public enum Consistency
     /// <summary>No file changed during the copy.</summary>
     Unchanged,
 
-    /// <summary>Its databases were copied by their own mechanism. Other files may have changed.</summary>
+    /// <summary>Its databases were copied by their own mechanism. Its other files are of one moment if it has a <see cref="VolumeSnapshot.Moment"/>.</summary>
     Database,
 
     /// <summary>The commands of a hook ran around the copy.</summary>
     Hook,
 
-    /// <summary>Its pods were frozen for the last pass.</summary>
+    /// <summary>Its pods were frozen while the last changes were set aside.</summary>
     Paused,
 
     /// <summary>It is not: files changed while they were copied one by one.</summary>
     Changed,
+
+    /// <summary>Its changes were set aside until none happened in between, so it is a state that a crash could have left.</summary>
+    Converged,
 }

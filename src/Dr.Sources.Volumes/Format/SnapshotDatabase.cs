@@ -29,6 +29,9 @@ public sealed record SnapshotDatabase(string Engine, string Path, Consistency Co
     /// <summary>Null if its server was not asked, or if an earlier release has taken the snapshot.</summary>
     public DatabaseMember? Member { get; init; }
 
+    /// <summary>When its own copy began, if that is older than the moment of its namespace. Otherwise null.</summary>
+    public DateTimeOffset? CopiedAt { get; init; }
+
     public override string ToString() => $"{Engine} at /{Path}";
 }
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Dr.Findings;
+using Dr.Infrastructure.Wording;
 
 namespace Dr.Sources.Volumes.Format;
 
@@ -48,7 +49,11 @@ public sealed record VolumeSnapshot
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsPending { get; init; }
 
+    /// <summary>It has all that was written before this time.</summary>
     public required DateTimeOffset CapturedAt { get; init; }
+
+    /// <summary>The moment that it shares with the other claims of its namespace; null if it has none, or if that was not recorded.</summary>
+    public DateTimeOffset? Moment { get; init; }
 
     public required long Files { get; init; }
 
@@ -94,7 +99,11 @@ public sealed record VolumeSnapshot
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IgnoresDatabases { get; init; }
 
-    /// <summary>Why its application may not start from it: a database changed during a plain copy, or a pause failed. Otherwise null.</summary>
+    /// <summary>It is listed under <c>volumes.acknowledgeInconsistent</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool MayBeInconsistent { get; init; }
+
+    /// <summary>Why its application may not start from it: it is not of one moment, or not of its namespace's. Otherwise null.</summary>
     public string? Inconsistency { get; init; }
 
     /// <summary>If it is inconsistent or incomplete: the newest point that has a good snapshot of the volume; null if none is known.</summary>
@@ -113,12 +122,18 @@ public sealed record VolumeSnapshot
     /// <summary>Its consistency and that of its databases, for people.</summary>
     public string DescribeConsistency() =>
         Describe(Consistency)
+        + (Moment is { } moment ? $", as of {HumanText.Time(moment)}" : "")
         + string.Concat(
             (Databases ?? [])
                 .GroupBy(database => (database.Engine, database.Consistency))
                 .Select(same =>
                     $"; {same.First()}{(same.Count() > 1 ? $" and {same.Count() - 1} more" : "")}"
                     + (same.Key.Consistency == Consistency ? "" : $" ({Describe(same.Key.Consistency)})")
+                    + (
+                        Moment - same.Min(database => database.CopiedAt) is { } lead
+                            ? $", up to {HumanText.Duration(lead)} older"
+                            : ""
+                    )
                 )
         );
 
@@ -137,6 +152,7 @@ public sealed record VolumeSnapshot
             Consistency.Database => "consistent by the database",
             Consistency.Hook => "consistent by a hook",
             Consistency.Paused => "paused for the backup",
+            Consistency.Converged => "consistent as after a crash",
             Consistency.Changed => "changed while it was copied",
             _ => "unknown consistency",
         };

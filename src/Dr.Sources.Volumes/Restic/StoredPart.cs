@@ -11,9 +11,12 @@ internal sealed record StoredPart(string Snapshot, long AddedBytes)
     /// <summary>Of snapshots that must not be restored by themselves.</summary>
     public const string Tag = "dr-intermediate";
 
+    /// <summary>The name of the only file of <see cref="StoreOutputAsync"/>.</summary>
+    public const string Output = "stdin";
+
     /// <param name="names">Entries of the directory, without line breaks. They are the root of the snapshot.</param>
     /// <exception cref="DrException">A file could not be read, or the node or the store failed.</exception>
-    public static async Task<StoredPart> StoreAsync(
+    public static Task<StoredPart> StoreAsync(
         NodeBackup node,
         string step,
         string directory,
@@ -21,8 +24,37 @@ internal sealed record StoredPart(string Snapshot, long AddedBytes)
         CancellationToken cancellationToken
     )
     {
-        string[] options = ["--force", "--files-from-verbatim=-", $"--host={node.Restic.Host.Name}", $"--tag={Tag}"];
         var input = Encoding.UTF8.GetBytes(string.Concat(names.Select(name => $"{name}\n")));
+        return RunAsync(node, step, directory, ["--files-from-verbatim=-"], input, cancellationToken);
+    }
+
+    /// <summary>Stores what dr-node prints with these arguments.</summary>
+    /// <exception cref="DrException">That has failed, or the node or the store.</exception>
+    public static Task<StoredPart> StoreOutputAsync(
+        NodeBackup node,
+        string step,
+        IEnumerable<string> arguments,
+        CancellationToken cancellationToken
+    ) =>
+        RunAsync(
+            node,
+            step,
+            "/",
+            ["--stdin-from-command", "--", .. node.Program.Command, .. arguments],
+            [],
+            cancellationToken
+        );
+
+    private static async Task<StoredPart> RunAsync(
+        NodeBackup node,
+        string step,
+        string directory,
+        string[] source,
+        byte[] input,
+        CancellationToken cancellationToken
+    )
+    {
+        string[] options = ["--force", $"--host={node.Restic.Host.Name}", $"--tag={Tag}", .. source];
         var result = await node.RunAsync(
             step,
             TimeSpan.Zero,

@@ -150,6 +150,21 @@ internal static class Applications
     public static Task<Workload> StartIdleAsync(VolumeFixture lab, params IEnumerable<string> options) =>
         Workload.StartAsync(lab, ["data"], "exec sleep infinity", [$"--env=APP={Sqlite}", .. options]);
 
+    /// <summary>Counts in the first and then in the last eight bytes of a file, more often than that can be read.</summary>
+    public static async Task StartRestlessAsync(Workload app, string file)
+    {
+        const string Script = """
+            import itertools, os, sys, time
+            file = os.open(sys.argv[1], os.O_RDWR | os.O_CREAT)
+            for count in itertools.count():
+                for position in (0, 200 << 20):
+                    os.pwrite(file, b"%8d" % count, position)
+                time.sleep(0.001)
+            """;
+        await app.SpawnAsync($"exec python3 -c '{Script}' /srv/data/{file}");
+        await app.UntilAsync($"test -s /srv/data/{file}");
+    }
+
     /// <param name="file">Relative to the volume.</param>
     public static async Task LoadSqliteAsync(Workload app, string file, string pragma = "PRAGMA journal_mode=WAL")
     {

@@ -8,9 +8,6 @@ namespace Dr.Sources.Volumes.Tests.Databases;
 [Slow]
 public sealed class FileDatabaseTests(SharedApiServer servers) : IAsyncLifetime
 {
-    // Appends to one file and then to the other. At every moment, the first has as many lines as the second, or one more.
-    private const string Writer = "while :; do echo x >>/srv/data/z.aof; echo x >>/srv/data/a.aof; done";
-
     private VolumeFixture _lab = null!;
     private Workload _app = null!;
 
@@ -86,61 +83,62 @@ public sealed class FileDatabaseTests(SharedApiServer servers) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Other_engines_are_a_warning_only_if_they_change_and_are_not_ignored()
+    public async Task Other_engines_are_a_warning_only_if_they_never_stop_changing_and_are_not_ignored()
     {
         await _app.RunAsync(
             """
-            cd /srv/data; mkdir mongo rocks; touch mongo/WiredTiger.turtle rocks/MANIFEST-000005
+            cd /srv/data; mkdir mongo; touch mongo/WiredTiger.turtle
             printf '\0\0\0\0\0\0\0\0\4\0\0\0\0\0\0\0\355\332\14\355' >bolt; truncate -s 32K bolt
             """
         );
-        string[] idle = ["bbolt bolt unchanged", "MongoDB mongo unchanged", "RocksDB rocks unchanged"];
-        await _lab.BackUpAsync();
-        Assert.Equal(idle.Prepend("data unchanged"), await ConsistencyAsync(_lab));
+        await _app.SpawnAsync("while sleep 0.05; do date +%N >/srv/data/mongo/journal; done");
+        await _app.UntilAsync("test -e /srv/data/mongo/journal");
 
-        await _app.SpawnAsync("while :; do date +%N >/srv/data/log; done");
-        await _app.UntilAsync("test -e /srv/data/log");
         await _lab.BackUpAsync();
-        Assert.Equal(idle.Prepend("data changed"), await ConsistencyAsync(_lab));
+        Assert.Equal(
+            ["data converged", "bbolt bolt unchanged", "MongoDB mongo converged"],
+            await ConsistencyAsync(_lab)
+        );
 
-        await StartWriterAsync();
+        await StartRestlessAsync(_app, "mongo/collection");
         await _lab.RunAsync(3, "dr-service backup production");
         _lab.Configure("ignoreDatabases: [{claim: data}]");
         await _lab.BackUpAsync();
-        Assert.Equal(idle.Prepend("Redis  changed").Prepend("data changed"), await ConsistencyAsync(_lab));
+        Assert.Equal(["data changed", "bbolt bolt unchanged", "MongoDB mongo changed"], await ConsistencyAsync(_lab));
     }
 
     [Fact]
-    public async Task A_pause_gives_the_files_of_one_moment_and_freezes_no_other_container()
+    public async Task A_pause_gives_the_files_of_one_moment_and_ends_before_they_are_stored()
     {
         await _lab.UseAsync("data");
         await _app.JoinAsync();
-        await StartWriterAsync();
+        await StartRestlessAsync(_app, "counter");
         await _lab.AddAsync("other");
         await using var other = await Workload.StartAsync(
             _lab,
             ["other"],
-            "while :; do date +%N >/srv/other/now; done"
+            "while sleep 0.1; do date +%N >/srv/other/now; done"
         );
         _lab.Configure("pause: [{claim: data, timeout: 2m}]");
+        // Each run of restic is a command, and a frozen container would not answer.
+        _lab.BeforeCommand = () => _app.RunAsync("true");
 
         var restored = await StockRestic.RestoreAsync(_lab, await _lab.BackUpAsync());
 
-        Assert.Equal(["data paused", "Redis  paused", "other changed"], await ConsistencyAsync(_lab));
-        Assert.Matches("^[01]$", await _lab.ShellAsync($"cd {restored}; echo $(($(wc -l <z.aof) - $(wc -l <a.aof)))"));
-        await _app.RunAsync("true");
+        Assert.Equal(["data paused", "other converged"], await ConsistencyAsync(_lab));
+        Assert.Matches(
+            "^[01]$",
+            await _lab.ShellAsync($"cd {restored}; echo $(($(head -c 8 counter) - $(tail -c 8 counter)))")
+        );
     }
 
     [Fact]
-    public async Task A_pause_that_is_too_short_is_a_warning_and_a_hook_takes_precedence()
+    public async Task A_pause_that_misses_the_writer_is_a_warning_and_a_hook_takes_precedence()
     {
         await _lab.UseAsync("data");
         await _app.JoinAsync();
-        await _app.SpawnAsync(
-            "while :; do head -c 3M /dev/urandom >/srv/data/new; mv /srv/data/new /srv/data/noise; done"
-        );
-        await _app.UntilAsync("test -e /srv/data/noise");
-        _lab.Programs.Reconfigure("store:", "store:\n  bandwidth: 1MiB");
+        await using var outside = await StartIdleAsync(_lab);
+        await StartRestlessAsync(outside, "counter");
         _lab.Configure("pause: [{claim: data, timeout: 1s}]");
 
         var backup = await _lab.RunAsync(3, "dr-service backup production --json");
@@ -159,11 +157,5 @@ public sealed class FileDatabaseTests(SharedApiServer servers) : IAsyncLifetime
         // .NET cannot delete a file whose name is not valid UTF-8.
         await _lab.ShellAsync("rm -rf data");
         _lab.Dispose();
-    }
-
-    private async Task StartWriterAsync()
-    {
-        await _app.SpawnAsync(Writer);
-        await _app.UntilAsync("test -e /srv/data/a.aof");
     }
 }

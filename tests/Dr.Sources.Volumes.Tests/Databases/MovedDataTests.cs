@@ -32,10 +32,12 @@ public sealed class MovedDataTests(SharedApiServer servers) : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("mv data data.old; mkdir data")]
-    [InlineData("mv data/db/app.db data/db/renamed.db")]
-    public async Task A_busy_database_that_is_gone_before_its_second_copy_stays_in_the_snapshot_with_a_warning(
-        string change
+    [InlineData("mv data data.old; mkdir data", 3, "app.db")]
+    [InlineData("mv data/db/app.db data/db/renamed.db", 0, "renamed.db")]
+    public async Task A_busy_database_that_is_moved_after_the_first_pass_is_in_the_snapshot(
+        string change,
+        int exitCode,
+        string name
     )
     {
         _restic.BeforeBackup($"touch {Data}/db/app.db {_lab.PathOf("copied")}");
@@ -47,46 +49,44 @@ public sealed class MovedDataTests(SharedApiServer servers) : IAsyncLifetime
             }
         };
 
-        var backup = await _lab.RunAsync(3, "dr-service backup production --json");
+        var backup = await _lab.RunAsync(exitCode, "dr-service backup production --json");
 
-        Assert.Equal([$"volumes.inconsistent {_lab.Space}/data"], VolumeFixture.Codes(backup.Json));
-        await _lab.ShellAsync($"test -s {await StockRestic.RestoreAsync(_lab, $"{backup.Json["id"]}")}/db/app.db");
+        await _lab.ShellAsync($"test -s {await StockRestic.RestoreAsync(_lab, $"{backup.Json["id"]}")}/db/{name}");
+        await _lab.ProveAsync(exitCode);
     }
 
     [Fact]
-    public async Task A_database_that_restic_has_missed_under_both_its_names_is_a_warning_and_is_not_proven()
+    public async Task A_database_that_restic_has_missed_under_both_its_names_is_set_aside_and_proven()
     {
         _restic.BeforeBackup(
             $"mv {Data}/db {Data}.away; {StockTools.Restic} \"$@\"; mv {Data}.away {Data}/moved; exit"
         );
 
-        var backup = await _lab.RunAsync(3, "dr-service backup production --json");
-        var proof = await _lab.ProveAsync(3);
+        await _lab.BackUpAsync();
 
-        Assert.Equal([$"volumes.inconsistent {_lab.Space}/data"], VolumeFixture.Codes(backup.Json));
-        proof.AssertDatabases("data:/moved/app.db abnormal");
+        (await _lab.ProveAsync(0)).AssertDatabases("data:/moved/app.db compared");
     }
 
     [Fact]
     public async Task A_proof_does_not_take_a_missing_file_for_an_empty_database()
     {
         _restic.BeforeBackup($"touch {_lab.PathOf("copied")}; set -- --exclude=app.db \"$@\"");
-        _lab.BeforeCommand = () => _lab.ShellAsync("[ ! -e copied ] || rm -f data/db/app.db");
-        await _lab.RunAsync(3, "dr-service backup production");
+        _lab.BeforeCommand = () => _lab.ShellAsync("[ ! -e copied ] || rm -rf data");
 
+        await _lab.RunAsync(3, "dr-service backup production");
         var proof = await _lab.ProveAsync(3);
 
         Assert.Contains("its file is not in the snapshot", proof.Out, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_volume_is_not_unchanged_if_restic_has_seen_other_files_than_both_listings()
+    public async Task A_volume_is_read_again_if_restic_has_seen_other_files_than_both_listings()
     {
         _restic.BeforeBackup("set -- --exclude=random \"$@\"");
 
-        await _lab.BackUpAsync();
+        var restored = await StockRestic.RestoreAsync(_lab, await _lab.BackUpAsync());
 
-        Assert.Equal("SQLite db/app.db database", (await Applications.ConsistencyAsync(_lab))[^1]);
+        await _lab.ShellAsync($"cmp data/random {restored}/random");
     }
 
     public ValueTask DisposeAsync()

@@ -69,6 +69,15 @@ internal sealed class MySqlCopy(MySqlLogin login, StoredPart part, string folder
             .Concat(login.Logs.SelectMany(log => Named(log, $"{LogNumber}.idx", ".state")))
             .Concat(login.LogIndexes.SelectMany(index => Named(index, "")));
 
+    // The directory of its logs may also have the files of an application.
+    public IEnumerable<(string Volume, string Prefix)> Owned =>
+        [
+            Server.Data.Prefix(""),
+            .. from place in Server.Parts.Values
+            from name in login.Logs.Select(log => $"{log}.").Concat(login.LogIndexes)
+            select place.Prefix(name),
+        ];
+
     /// <summary>Makes the backup, stores it, and removes it from the container.</summary>
     public static async Task<MySqlCopy> StartAsync(
         MySqlLogin login,

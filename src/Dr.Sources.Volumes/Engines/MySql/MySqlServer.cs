@@ -36,6 +36,7 @@ internal sealed partial class MySqlServer(string program) : IServerEngine
         {
             Family = mayReplicate ? $"{nameof(MySqlServer)} {server.Data.Volume.Name.Split('/')[0]}" : null,
             Parts = parts,
+            HasDataElsewhere = !outside.TrueForAll(parts.ContainsKey),
             Problem = outside.Count == 0 ? null : FilesElsewhere(),
         };
 

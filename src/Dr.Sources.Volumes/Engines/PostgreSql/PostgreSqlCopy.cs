@@ -3,12 +3,13 @@ using Dr.Modules.Nodes;
 using Dr.Node.Protocol;
 using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Editing;
+using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Engines.PostgreSql;
 
 /// <summary>
-/// A base backup by PostgreSQL's low-level API: restic reads the data files in backup mode, and then the WAL of that time. The backup
-/// mode and the replication slot that keeps the WAL both end with the session.
+/// A base backup by PostgreSQL's low-level API: restic reads the data files in backup mode, and then the WAL up to the moment of
+/// the namespace. The backup mode and the replication slot that keeps the WAL both end with the session.
 /// </summary>
 internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, CopySession session) : IServerCopy
 {
@@ -31,41 +32,21 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
           AND to_jsonb(pg_replication_slots) ->> 'wal_status' IS DISTINCT FROM 'lost'
         """;
 
-    // What pg_basebackup leaves out. The server creates or ignores these when it starts.
-    private static readonly string[] s_transient =
-    [
-        "postmaster.pid",
-        "postmaster.opts",
-        "tablespace_map",
-        "pg_dynshmem/*",
-        "pg_notify/*",
-        "pg_serial/*",
-        "pg_snapshots/*",
-        "pg_stat_tmp/*",
-        "pg_subtrans/*",
-    ];
-
     private static readonly TimeSpan s_replication = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);
 
     private long _start;
     private long _segmentSize;
     private (WalRange Wal, byte[] Label, byte[] Control)? _stopped;
+    private long _mark;
 
     public DatabaseServer Server => login.Server;
 
     public bool IsReplica { get; private set; }
 
-    public IEnumerable<(string Volume, string Pattern)> Excluded =>
-        [
-            .. s_transient.Select(Server.Data.Matching),
-            .. Server
-                .Parts.Values.Where(place => place == Server.Data || place.Volume != Server.Data.Volume)
-                .SelectMany(place => new[] { place.Matching("**/pgsql_tmp*"), place.Matching("**/pg_internal.init*") }),
-            Wal.Matching("[0-9A-F]???????????????????????*"),
-            Wal.Matching("xlogtemp.*"),
-            Wal.Matching("archive_status/*"),
-        ];
+    public IEnumerable<(string Volume, string Pattern)> Excluded => BackupExclusions.Of(Server, Wal);
+
+    private WalRange Range => _stopped!.Value.Wal.Until(_mark);
 
     private VolumePlace Wal => Server.Parts["pg_wal"];
 
@@ -94,7 +75,7 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
         }
     }
 
-    /// <summary>Ends the backup mode, which fixes the end of its WAL.</summary>
+    /// <summary>Ends the backup mode. The copy is consistent at each position from then on.</summary>
     public async Task StopAsync(CancellationToken cancellationToken)
     {
         // A replica is consistent at the position in this file, so it must be read after the data files and before the end.
@@ -105,7 +86,22 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
             cancellationToken
         );
         var end = Math.Max(Number(row[0]), IsReplica ? await PositionAsync("replay", cancellationToken) : 0);
-        _stopped = (new(_start, end, _segmentSize), Convert.FromHexString(row[1]), Convert.FromHexString(control));
+        var wal = new WalRange(_start, end, _segmentSize);
+        // A primary has switched to the next segment.
+        _stopped = (
+            IsReplica ? wal : wal.Until(wal.SegmentEnd),
+            Convert.FromHexString(row[1]),
+            Convert.FromHexString(control)
+        );
+    }
+
+    // With synchronous_commit off, a commit is acknowledged before it is written.
+    public async Task<bool> MarkAsync(CancellationToken cancellationToken)
+    {
+        _mark = IsReplica
+            ? await PositionAsync("replay", cancellationToken)
+            : Number((await RowAsync("SELECT pg_current_wal_insert_lsn() - '0/0'", cancellationToken))[0]);
+        return true;
     }
 
     /// <summary>
@@ -122,7 +118,8 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
             return;
         }
 
-        var end = primary._stopped!.Value.Wal.SegmentEnd;
+        await primary.FlushAsync(cancellationToken);
+        var end = primary.Range.End;
         var poll = new Poll(node.Clock, s_replication, s_interval);
         if (
             await poll.UntilAsync(
@@ -131,8 +128,7 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
             )
         )
         {
-            var own = _stopped!.Value;
-            _stopped = own with { Wal = own.Wal with { End = Math.Max(own.Wal.End, end) } };
+            _mark = end;
         }
     }
 
@@ -141,9 +137,14 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
         CancellationToken cancellationToken
     )
     {
-        var (range, label, control) = _stopped!.Value;
+        var (_, label, control) = _stopped!.Value;
+        if (!IsReplica)
+        {
+            await FlushAsync(cancellationToken);
+        }
+
         await RequireKnownTablespacesAsync(cancellationToken);
-        var names = range.Select(await QueryAsync("SELECT name FROM pg_ls_waldir()", cancellationToken));
+        var names = Range.Select(await QueryAsync("SELECT name FROM pg_ls_waldir()", cancellationToken));
         var stored = await StoreWalAsync(names, editors[Wal.Volume.Name], cancellationToken);
 
         var data = await editors[Server.Data.Volume.Name].OpenAsync(Server.Data.Path, cancellationToken);
@@ -155,6 +156,12 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
     }
 
     public ValueTask DisposeAsync() => session.DisposeAsync();
+
+    private async Task FlushAsync(CancellationToken cancellationToken) =>
+        await QueryAsync(
+            $"SELECT pg_switch_wal() WHERE pg_current_wal_flush_lsn() - '0/0' < {Range.End}",
+            cancellationToken
+        );
 
     private async Task RequireKnownTablespacesAsync(CancellationToken cancellationToken)
     {
@@ -177,6 +184,18 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
     )
     {
         var stored = await editor.OpenAsync(await session.StoreAsync(names, cancellationToken), cancellationToken);
+
+        // Each recovery then ends at the moment, with or without Dr.
+        foreach (var name in names.Where(Range.EndsIn).Where(stored.Has))
+        {
+            var cut = await session.StoreUntilAsync(name, Range.End % _segmentSize, cancellationToken);
+            await stored.TakeContentAsync(
+                name,
+                await editor.OpenAsync(cut, cancellationToken),
+                StoredPart.Output,
+                cancellationToken
+            );
+        }
 
         // If the slot was invalidated, a segment may have been recycled while it was read.
         if (await QueryAsync(OwnSlotQuery, cancellationToken) is [] || !names.TrueForAll(stored.Has))

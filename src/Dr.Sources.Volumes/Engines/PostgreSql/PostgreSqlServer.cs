@@ -51,6 +51,7 @@ internal sealed class PostgreSqlServer : IServerEngine
         return described with
         {
             Family = await FamilyOfAsync(described, cancellationToken),
+            HasDataElsewhere = outside is not null,
             Problem = result.Succeeded ? ProblemOf(outside) : NoShell(result.LastLine),
         };
     }

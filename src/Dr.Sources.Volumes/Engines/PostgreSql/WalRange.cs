@@ -8,10 +8,22 @@ namespace Dr.Sources.Volumes.Engines.PostgreSql;
 /// <param name="End">The position after the last byte.</param>
 internal sealed partial record WalRange(long Start, long End, long SegmentSize)
 {
+    private const int SegmentHeaderSize = 40;
+
     /// <summary>The position at which its last segment ends.</summary>
     public long SegmentEnd => (((End - 1) / SegmentSize) + 1) * SegmentSize;
 
     public static bool IsSegment(string name) => Segment().IsMatch(name);
+
+    /// <summary>It never gets shorter. The position for the next record is behind the header of a segment that may not exist yet.</summary>
+    public WalRange Until(long position)
+    {
+        var offset = position % SegmentSize;
+        return this with { End = Math.Max(End, offset <= SegmentHeaderSize ? position - offset : position) };
+    }
+
+    /// <summary>Whether it ends inside this file, which may then have later records.</summary>
+    public bool EndsIn(string name) => End != SegmentEnd && IsSegment(name) && NumberOf(name) == End / SegmentSize;
 
     /// <summary>Its segments on all timelines, and the history of those timelines.</summary>
     /// <param name="files">The names in <c>pg_wal</c>.</param>

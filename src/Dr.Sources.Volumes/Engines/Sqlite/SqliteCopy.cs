@@ -15,9 +15,11 @@ internal sealed class SqliteCopy : IFileCopy
     // No copy has the index of the WAL, so that one is always removed from the snapshot.
     private static readonly string[] s_suffixes = ["", "-wal", "-journal", "-shm"];
 
-    public string Method => "SQLite is copied under its own locks";
+    public string Method => "SQLite is copied with the other files, or under its own locks if it is too busy for that";
 
-    public async Task<FileCopyResult> RunAsync(
+    public IEnumerable<string> RebuiltPathsOf(string database) => [$"{database}-shm"];
+
+    public async Task<IReadOnlyDictionary<string, DrException>> RunAsync(
         SessionHost node,
         OpenVolume volume,
         IReadOnlyList<FoundDatabase> databases,
@@ -44,7 +46,7 @@ internal sealed class SqliteCopy : IFileCopy
             cancellationToken
         );
         var root = await editor.OpenAsync("", cancellationToken);
-        var absent = new List<string>();
+
         foreach (var (number, database) in databases.Index())
         {
             if (
@@ -52,11 +54,14 @@ internal sealed class SqliteCopy : IFileCopy
                 && !await ReplaceAsync(root, database.Path, copies, $"{number}", cancellationToken)
             )
             {
-                absent.Add(database.Path);
+                failures[database.Path] = new SourceUnavailableException(
+                    "its directory was created or moved during the backup",
+                    "run the backup again"
+                );
             }
         }
 
-        return new FileCopyResult(failures, absent);
+        return failures;
     }
 
     /// <returns>Null if it was copied.</returns>

@@ -1,0 +1,314 @@
+using Dr.Node.Files;
+using Dr.Node.Linux;
+using Dr.Node.Protocol;
+
+namespace Dr.Node.Converging;
+
+/// <summary>
+/// Compares a volume with its tracked state once, and sets aside what differs. If nothing does, the volume had that state from the end
+/// of the last comparison until the start of this one.
+/// </summary>
+internal sealed class VolumeComparison(
+    TrackedVolume volume,
+    DirectoryWatcher watcher,
+    MappedFiles mapped,
+    AsideLimits limits
+)
+{
+    private readonly Differences _found = new();
+
+    public Differences Run()
+    {
+        var events = watcher.Take(volume.Root);
+        var entries = volume.Polled.Union(volume.Silent).ToHashSet();
+        volume.Polled.Clear();
+        foreach (var (entry, kind) in events ?? [])
+        {
+            if (!entry.Directory.IsGone && volume.Includes(entry))
+            {
+                entries.Add(entry);
+                Record(entry, kind);
+            }
+        }
+
+        if (events is null || volume.NeedsWalk || !volume.Root.IsWatched)
+        {
+            volume.NeedsWalk = false;
+            using var root = volume.Volume.Root.OpenBelow("");
+            Walk(volume.Root, root, isRecursive: true);
+            return _found;
+        }
+
+        foreach (var same in entries.GroupBy(entry => entry.Directory).OrderBy(same => same.Key.Prefix.Length))
+        {
+            CompareSome(same.Key, same);
+        }
+
+        return _found;
+    }
+
+    // An event counts even if the entry looks the same, because it may have been different in between.
+    private void Record(EntryName entry, FileEvents kind)
+    {
+        var content = entry.File?.Content;
+        content?.IsSettled = false;
+        var harmless = FileEvents.ClosedByWriter | (content?.Growing is null ? FileEvents.None : FileEvents.Written);
+        if ((kind & ~harmless) != FileEvents.None)
+        {
+            content?.EndGrowth();
+            _found.Add(entry);
+        }
+    }
+
+    private void CompareSome(TrackedDirectory directory, IEnumerable<EntryName> entries)
+    {
+        if (directory.IsGone)
+        {
+            return;
+        }
+
+        using var opened = directory.Open(volume.Volume.Root);
+        if (opened is null)
+        {
+            _found.Add(directory.Itself);
+            volume.Polled.Add(directory.Place!.Value);
+            return;
+        }
+
+        if (directory is not { Files: not null, IsWatched: true })
+        {
+            Walk(directory, opened, isRecursive: false);
+        }
+
+        CompareItself(directory, opened);
+        foreach (var entry in entries.Where(entry => entry.Name.Length > 0))
+        {
+            Compare(entry, opened, isRecursive: true);
+        }
+    }
+
+    /// <param name="isRecursive">Otherwise only new directories are entered.</param>
+    private void Walk(TrackedDirectory directory, OpenDirectory opened, bool isRecursive)
+    {
+        directory.Files ??= [];
+        CompareItself(directory, opened);
+        var isBusy = !isRecursive || directory.Metadata is not null;
+        if (
+            !volume.IsQuiet
+            && FileSystemStatus.Of(opened.Handle).IsLocal
+            && watcher.Add(volume.Root, directory, opened, isBusy)
+        )
+        {
+            directory.IsWatched = true;
+            // It may have changed just before the watch began.
+            CompareItself(directory, opened);
+        }
+        else
+        {
+            directory.IsWatched = false;
+        }
+
+        var entries = volume.List(directory, opened);
+        var deleted = directory.Files.Keys.Concat(directory.Subdirectories.Keys).ToHashSet();
+        deleted.ExceptWith(entries.Select(entry => entry.Name));
+        foreach (var name in deleted)
+        {
+            Remove(new EntryName(directory, name));
+        }
+
+        entries.ForEach(entry => Compare(entry, opened, isRecursive));
+        if (isRecursive)
+        {
+            directory.ForgetFilesIfUnchanged();
+        }
+    }
+
+    private void CompareItself(TrackedDirectory directory, OpenDirectory opened)
+    {
+        if (!FileStatus.TryRead(opened.Handle, new FileName("."), out var status, isUncached: true))
+        {
+            _found.Add(directory.Itself);
+            return;
+        }
+
+        var isSame = directory.Metadata is null
+            ? volume.Baseline.Contains(directory.Itself.KeyOf(status))
+            : directory.Stamp == status.Stamp;
+        if (!isSame)
+        {
+            if (directory.Metadata is null || !volume.HasIgnoredEntries(directory))
+            {
+                _found.Add(directory.Itself);
+            }
+
+            directory.Metadata = MetadataReader.Read(opened, ".", status);
+        }
+
+        directory.Stamp = status.Stamp;
+    }
+
+    private void Compare(EntryName entry, OpenDirectory parent, bool isRecursive)
+    {
+        limits.Check();
+        if (!volume.Includes(entry) || !TrackedVolume.TryReadStatus(entry, parent, out var status))
+        {
+            Remove(entry);
+        }
+        else if (status.IsDirectory)
+        {
+            CompareDirectory(entry, parent, status.Inode, isRecursive);
+        }
+        else
+        {
+            CompareFile(entry, parent, status);
+        }
+    }
+
+    private void CompareDirectory(EntryName entry, OpenDirectory parent, long inode, bool isRecursive)
+    {
+        if (entry.Path.Length > FileWalk.MaxPathBytes)
+        {
+            throw new RequestFailedException(FailureKind.Other, "its directories are nested too deeply");
+        }
+
+        var directory = entry.Directory.Subdirectories.GetValueOrDefault(entry.Name);
+        if (directory?.Inode != inode)
+        {
+            Remove(entry);
+            directory = entry.Directory.Subdirectories[entry.Name] = new TrackedDirectory(entry, inode);
+        }
+        else if (!isRecursive)
+        {
+            return;
+        }
+
+        using var opened = directory.OpenIn(parent);
+        if (opened is null)
+        {
+            Retry(entry);
+            return;
+        }
+
+        Walk(directory, opened, isRecursive: true);
+    }
+
+    private void CompareFile(EntryName entry, OpenDirectory parent, in FileStatus status)
+    {
+        if (entry.File?.Inode != status.Inode || entry.File.IsRegular != status.IsRegularFile)
+        {
+            Remove(entry);
+        }
+
+        var known = entry.File;
+        if (
+            known?.Metadata is null
+            && volume.Baseline.Contains(entry.KeyOf(status))
+            && mapped.Flush(parent, FileName.FromRaw(entry.Name), status)
+        )
+        {
+            entry.Directory.Files![entry.Name] = new(status.Stamp, status.Inode, status.IsRegularFile, null, null);
+            return;
+        }
+
+        if (known?.Content is { } content && TryKeep(entry, content, status))
+        {
+            return;
+        }
+
+        var file = known;
+        if (file?.Metadata is null || file.Stamp != status.Stamp)
+        {
+            var copy = known?.Content ?? (status.IsRegularFile ? new AsideFile(limits) : null);
+            file = new(
+                status.Stamp,
+                status.Inode,
+                status.IsRegularFile,
+                MetadataReader.Read(parent, entry.Name, status),
+                copy
+            );
+            entry.Directory.Files![entry.Name] = file;
+            _found.Add(entry);
+        }
+
+        if (file.Content is not null)
+        {
+            Read(entry, parent, file.Content, status);
+        }
+    }
+
+    /// <returns>False if the file must be read.</returns>
+    private bool TryKeep(EntryName entry, AsideFile content, in FileStatus status)
+    {
+        var hasSameAccess =
+            entry.File!.Metadata is { } old
+            && (old.Mode, old.User, old.Group) == (status.Mode, status.User, status.Group);
+        if (content.Growing is null)
+        {
+            if (!content.IsSettled || !content.HasStampOf(status))
+            {
+                return false;
+            }
+        }
+        else if (hasSameAccess && status.Size >= content.Copy.Length && (!content.IsSmall || content.RereadStart()))
+        {
+            // The start of a large file is read again only once, by the audit.
+            _found.HasGrown |= !content.HasStampOf(status);
+        }
+        else
+        {
+            content.EndGrowth();
+            _found.Add(entry);
+            return false;
+        }
+
+        PollIfNeeded(entry, content);
+        return true;
+    }
+
+    private void Read(EntryName entry, OpenDirectory parent, AsideFile content, in FileStatus status)
+    {
+        try
+        {
+            using var source = parent.OpenFile(FileName.FromRaw(entry.Name));
+            if (!FileStatus.Of(source).IsSameFile(status))
+            {
+                Retry(entry);
+                return;
+            }
+
+            if (content.Read(source, status, mapped.Contains(status.Inode)))
+            {
+                _found.Add(entry);
+            }
+
+            PollIfNeeded(entry, content);
+        }
+        catch (RequestFailedException exception) when (exception.Kind == FailureKind.NotFound)
+        {
+            Retry(entry);
+        }
+    }
+
+    private void PollIfNeeded(EntryName entry, AsideFile content)
+    {
+        if (content.NeedsPolling)
+        {
+            volume.Polled.Add(entry);
+        }
+    }
+
+    /// <summary>For an entry that was replaced between its status and its opening.</summary>
+    private void Retry(EntryName entry)
+    {
+        Remove(entry);
+        volume.Polled.Add(entry);
+    }
+
+    private void Remove(EntryName entry)
+    {
+        if (entry.Directory.Remove(entry.Name))
+        {
+            _found.Add(entry);
+        }
+    }
+}

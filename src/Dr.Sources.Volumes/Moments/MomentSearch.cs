@@ -1,0 +1,157 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Dr.Errors;
+using Dr.Infrastructure.Hosts;
+using Dr.Node.Protocol;
+using Dr.Sources.Volumes.Databases;
+
+namespace Dr.Sources.Volumes.Moments;
+
+/// <summary>
+/// Runs rounds on several nodes until no volume has changed between two of them. The nodes then have the state of each instant in
+/// between, so their clocks do not matter.
+/// </summary>
+internal sealed class MomentSearch(TimeProvider clock, CancellationToken cancellationToken) : IAsyncDisposable
+{
+    // The first rounds have the most to copy, and may take longer than a whole search.
+    private const int MinAttempts = 3;
+
+    // For this long, a search also waits for the files that only grow.
+    private static readonly TimeSpan s_exact = TimeSpan.FromSeconds(1);
+
+    private readonly ConcurrentDictionary<string, NodeTracker> _nodes = new();
+    private readonly ConcurrentDictionary<IServerCopy, DateTimeOffset> _marks = new();
+    private readonly ConcurrentDictionary<IServerCopy, DrException> _failures = new();
+
+    public ServerMarks Marks => new(_marks, _failures);
+
+    public NodeTracker NodeOf(MomentVolume volume) =>
+        _nodes.GetOrAdd(volume.Node.Host.Name, _ => new(volume.Node, cancellationToken));
+
+    /// <returns>Null if the time is over, or a volume has failed.</returns>
+    public Task<DateTimeOffset?> FindAsync(
+        List<MomentVolume> volumes,
+        IReadOnlyList<IServerCopy> servers,
+        TimeSpan limit
+    ) =>
+        RepeatAsync(
+            volumes,
+            limit,
+            async isLate =>
+                await TryAsync(volumes, servers, isLate) is { } moment && await ConfirmAsync(volumes) ? moment : null
+        );
+
+    /// <summary>For frozen pods, which must not wait for <see cref="ConfirmAsync"/>.</summary>
+    /// <inheritdoc cref="FindAsync"/>
+    public Task<DateTimeOffset?> FindUnconfirmedAsync(
+        List<MomentVolume> volumes,
+        IReadOnlyList<IServerCopy> servers,
+        TimeSpan limit
+    ) => RepeatAsync(volumes, limit, _ => TryAsync(volumes, servers, allowsGrowth: true));
+
+    public async Task<bool> ConfirmAsync(List<MomentVolume> volumes) =>
+        await RunAsync(RoundKind.Confirm, volumes) is not null;
+
+    /// <returns>The time just before.</returns>
+    public async Task<DateTimeOffset> MarkAsync(IEnumerable<IServerCopy> servers)
+    {
+        var now = clock.GetUtcNow();
+        await Task.WhenAll(servers.Select(server => MarkAsync(server, now)));
+        return now;
+    }
+
+    public async ValueTask DisposeAsync() =>
+        await Task.WhenAll(_nodes.Values.Select(node => node.DisposeAsync().AsTask()));
+
+    /// <param name="attemptAsync">Learns whether files may grow during it.</param>
+    private async Task<DateTimeOffset?> RepeatAsync(
+        List<MomentVolume> volumes,
+        TimeSpan limit,
+        Func<bool, Task<DateTimeOffset?>> attemptAsync
+    )
+    {
+        volumes.ForEach(volume => volume.BeginSearch());
+        var started = Stopwatch.GetTimestamp();
+        for (var attempt = 1; attempt <= MinAttempts || Stopwatch.GetElapsedTime(started) < limit; attempt++)
+        {
+            if (volumes.Exists(volume => volume.Failure is not null))
+            {
+                break;
+            }
+
+            if (await attemptAsync(attempt > 1 && Stopwatch.GetElapsedTime(started) > s_exact) is { } moment)
+            {
+                return moment;
+            }
+        }
+
+        return null;
+    }
+
+    /// <param name="allowsGrowth">Files that only grow may have lengths from up to one round after the moment.</param>
+    private async Task<DateTimeOffset?> TryAsync(
+        List<MomentVolume> volumes,
+        IReadOnlyList<IServerCopy> servers,
+        bool allowsGrowth
+    )
+    {
+        var startedAt = clock.GetUtcNow();
+        if (await RunAsync(RoundKind.Converge, volumes) is null)
+        {
+            return null;
+        }
+
+        var moment = await MarkAsync(servers);
+        if (!servers.Any(_marks.ContainsKey) && volumes.GroupBy(NodeOf).Count() == 1)
+        {
+            // One node has found its instant by itself.
+            return startedAt;
+        }
+
+        if (await RunAsync(RoundKind.Check, volumes) is not { } rounds)
+        {
+            return null;
+        }
+
+        return !rounds.Exists(round => round.HasGrown) || (allowsGrowth && await ExtendAsync(volumes)) ? moment : null;
+    }
+
+    // The logs then have all that the servers had at their marks.
+    private async Task<bool> ExtendAsync(List<MomentVolume> volumes) =>
+        await RunAsync(RoundKind.Converge, volumes) is { } rounds
+        && !rounds.Exists(round => round.WasChanged)
+        && await RunAsync(RoundKind.Check, volumes) is not null;
+
+    /// <returns>Null if a volume has changed or failed.</returns>
+    private async Task<List<VolumeRound>?> RunAsync(RoundKind kind, List<MomentVolume> volumes)
+    {
+        var byNode = await Task.WhenAll(volumes.GroupBy(NodeOf).Select(same => same.Key.RunAsync(kind, [.. same])));
+        var rounds = byNode.SelectMany(ofNode => ofNode).ToList();
+        return
+            volumes.TrueForAll(volume => volume.Failure is null) && rounds.TrueForAll(round => round.Changed.Count == 0)
+            ? rounds
+            : null;
+    }
+
+    private async Task MarkAsync(IServerCopy server, DateTimeOffset now)
+    {
+        try
+        {
+            if (!_failures.ContainsKey(server) && await server.MarkAsync(cancellationToken))
+            {
+                _marks[server] = now;
+            }
+        }
+        catch (DrException exception) when (exception is HostException or SourceUnavailableException)
+        {
+            _failures[server] = exception;
+        }
+    }
+}
+
+/// <param name="Times">To which each server has last moved its copy.</param>
+/// <param name="Failures">Of the servers whose session has ended meanwhile.</param>
+internal sealed record ServerMarks(
+    IReadOnlyDictionary<IServerCopy, DateTimeOffset> Times,
+    IReadOnlyDictionary<IServerCopy, DrException> Failures
+);
