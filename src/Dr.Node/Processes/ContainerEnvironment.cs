@@ -3,7 +3,7 @@ using Dr.Node.Protocol;
 
 namespace Dr.Node.Processes;
 
-/// <summary>Reads the variables of a process. An entry point may have unset some, so its container's configuration is read too.</summary>
+/// <summary>Reads the variables and the arguments of a process. An entry point may have unset some, so its container's configuration is read too.</summary>
 internal static class ContainerEnvironment
 {
     private const int IdLength = 64;
@@ -22,7 +22,7 @@ internal static class ContainerEnvironment
         var own = File.ReadAllText($"{folder}/environ").Split('\0');
         var configuration = ContainerIdsOf(folder).SelectMany(ConfigurationsOf).FirstOrDefault(File.Exists);
         var variables = new Dictionary<string, string>();
-        foreach (var variable in own.Concat(configuration is null ? [] : VariablesIn(configuration)))
+        foreach (var variable in own.Concat(ListIn(configuration, "env")))
         {
             if (variable.Split('=', 2) is [var name, [_, ..] value])
             {
@@ -30,7 +30,8 @@ internal static class ContainerEnvironment
             }
         }
 
-        return new ProcessEnvironment(variables);
+        var arguments = File.ReadAllText($"{folder}/cmdline").Split('\0').SkipLast(1);
+        return new ProcessEnvironment(variables, [.. ListIn(configuration, "args"), .. arguments]);
     }
 
     private static IEnumerable<string> ContainerIdsOf(string folder) =>
@@ -54,14 +55,19 @@ internal static class ContainerEnvironment
     private static string[] Subdirectories(string directory, string pattern) =>
         Directory.Exists(directory) ? Directory.GetDirectories(directory, pattern, new EnumerationOptions()) : [];
 
-    private static List<string> VariablesIn(string configuration)
+    private static List<string> ListIn(string? configuration, string name)
     {
+        if (configuration is null)
+        {
+            return [];
+        }
+
         using var document = JsonDocument.Parse(File.ReadAllBytes(configuration));
         return
             document.RootElement.TryGetProperty("process", out var process)
-            && process.TryGetProperty("env", out var variables)
-            && variables.ValueKind == JsonValueKind.Array
-            ? [.. variables.EnumerateArray().Select(variable => variable.ToString())]
+            && process.TryGetProperty(name, out var list)
+            && list.ValueKind == JsonValueKind.Array
+            ? [.. list.EnumerateArray().Select(entry => entry.ToString())]
             : [];
     }
 }

@@ -77,7 +77,7 @@ internal static class ProcessTable
             }
         }
 
-        return new OpenFiles(targets.FindAll(Path.IsPathRooted), sockets);
+        return new OpenFiles(targets.FindAll(Path.IsPathRooted), sockets, TcpTable.ReadListening(folder, [.. targets]));
     }
 
     public static FileContent ReadFile(ReadProcessFile request)
@@ -134,6 +134,11 @@ internal static class ProcessTable
         {
             return ReadLink($"/proc/{id}/cwd") is { } directory
                 ? new NodeProcess(new ProcessKey(id, started), program, directory, MountTable.Read($"{id}"))
+                {
+                    Title = File.ReadAllText($"/proc/{id}/cmdline").Split('\0')[0],
+                    IsRoot = ProcessIdentity.Read($"/proc/{id}").User == 0,
+                    AvailableMemory = ProcessMemory.ReadAvailable($"/proc/{id}"),
+                }
                 : null;
         }
         catch (IOException)

@@ -8,6 +8,7 @@ namespace Dr.Node.Processes;
 internal sealed record ProgramLaunch(ProcessStartInfo Start)
 {
     private const string K3sSocket = "/run/k3s/containerd/containerd.sock";
+    private const int Unprivileged = 65534;
 
     // A database's client needs this to release what it holds on its server.
     private static readonly TimeSpan s_containerGrace = TimeSpan.FromSeconds(20);
@@ -23,7 +24,7 @@ internal sealed record ProgramLaunch(ProcessStartInfo Start)
     public bool DropsOutput { get; init; }
 
     public static ProgramLaunch Of(RunProgram request) =>
-        request.Beside is { } process ? Beside(process, request.Arguments) : OnNode(request);
+        request.Beside is { } process ? Beside(process, request) : OnNode(request);
 
     public static ProgramLaunch Of(Hook hook)
     {
@@ -78,13 +79,20 @@ internal sealed record ProgramLaunch(ProcessStartInfo Start)
 
     // setsid, setpriv and nsenter are the node's programs. Only the last program is the container's, and it starts without privileges.
     // A process with several threads, such as this one, cannot enter a mount namespace itself.
-    private static ProgramLaunch Beside(ProcessKey process, IReadOnlyList<string> arguments)
+    private static ProgramLaunch Beside(ProcessKey process, RunProgram request)
     {
         var folder = ProcessTable.FolderOf(process);
         var identity = ProcessIdentity.Read(folder);
         if (identity.User == 0 && ProcessIdentity.IsInContainer(folder))
         {
-            throw new RequestFailedException(FailureKind.RootInContainer, "the server runs as root");
+            identity = request.AcceptsOtherUser
+                ? identity with
+                {
+                    User = Unprivileged,
+                    Group = Unprivileged,
+                    OtherGroups = [],
+                }
+                : throw new RequestFailedException(FailureKind.RootInContainer, "the server runs as root");
         }
 
         string[] setpriv = ["setpriv", "--no-new-privs", .. identity.SetprivOptions];
@@ -98,7 +106,7 @@ internal sealed record ProgramLaunch(ProcessStartInfo Start)
             "--wd",
             .. identity.NsenterOptions,
         ];
-        var start = StartOf(["setsid", .. setpriv, .. nsenter, .. arguments]);
+        var start = StartOf(["setsid", .. setpriv, .. nsenter, .. request.Arguments]);
         start.Environment.Clear();
         start.Environment["PATH"] = NodePrograms.SearchPath;
         start.Environment["LC_ALL"] = "C";

@@ -12,18 +12,37 @@ public sealed record ProcessesListed(IReadOnlyList<NodeProcess> Processes) : Nod
 
 /// <summary>A process, with the paths that it sees.</summary>
 /// <param name="Directory">Its working directory.</param>
-public sealed record NodeProcess(ProcessKey Key, string Program, string Directory, IReadOnlyList<MountEntry> Mounts);
+public sealed record NodeProcess(ProcessKey Key, string Program, string Directory, IReadOnlyList<MountEntry> Mounts)
+{
+    /// <summary>The first word of its command line, which a server may replace with a description.</summary>
+    public string Title { get; init; } = "";
+
+    public bool IsRoot { get; init; }
+
+    /// <summary>The bytes that it can still allocate, within the limits of its cgroups and the memory of the node.</summary>
+    public long AvailableMemory { get; init; }
+}
 
 /// <summary>Reads the variables of a process, and then those of its container.</summary>
 public sealed record ReadEnvironment(ProcessKey Process) : NodeRequest<ProcessEnvironment>;
 
 /// <param name="Variables">They may hold passwords.</param>
-public sealed record ProcessEnvironment(IReadOnlyDictionary<string, string> Variables) : NodeMessage;
+/// <param name="Arguments">The command of its container, and then its own. They may hold passwords too.</param>
+public sealed record ProcessEnvironment(IReadOnlyDictionary<string, string> Variables, IReadOnlyList<string> Arguments)
+    : NodeMessage;
 
 public sealed record ListOpenFiles(ProcessKey Process) : NodeRequest<OpenFiles>;
 
 /// <param name="Sockets">The Unix sockets on which it listens.</param>
-public sealed record OpenFiles(IReadOnlyList<string> Files, IReadOnlyList<string> Sockets) : NodeMessage;
+/// <param name="Ports">The same for TCP, the lowest first.</param>
+public sealed record OpenFiles(
+    IReadOnlyList<string> Files,
+    IReadOnlyList<string> Sockets,
+    IReadOnlyList<ListeningPort> Ports
+) : NodeMessage;
+
+/// <param name="Address">The loopback address if it listens on all.</param>
+public sealed record ListeningPort(string Address, int Number);
 
 /// <summary>Reads the start of a regular file of a process. It follows no link.</summary>
 /// <param name="Path">As the process sees it.</param>
@@ -68,6 +87,9 @@ public sealed record RunProgram(IReadOnlyList<string> Arguments) : NodeRequest<P
     /// for a program of the node.
     /// </summary>
     public ProcessKey? Beside { get; init; }
+
+    /// <summary>Beside a process that is root in a container, it runs as user 65534 instead of failing.</summary>
+    public bool AcceptsOtherUser { get; init; }
 
     /// <summary>For a program of the node. A null value removes a variable.</summary>
     public IReadOnlyDictionary<string, string?> Variables { get; init; } = new Dictionary<string, string?>();
