@@ -107,6 +107,7 @@ prepare_tools() {
     eng/nodes.sh
     eng/mysql.sh 8.4.2
     eng/postgresql.sh
+    eng/nosql.sh
   fi
 }
 

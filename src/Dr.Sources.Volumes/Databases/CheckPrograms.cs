@@ -11,6 +11,9 @@ internal sealed record CheckPrograms(string Server, ConfinedPrograms Confined)
     /// <summary>For its own programs: where the directory is restored in which they were installed, such as <c>/usr</c>. Otherwise null.</summary>
     public string? ImagePrefix { get; init; }
 
+    /// <summary>The same for the root directory of its container.</summary>
+    public string? ImageRoot { get; init; }
+
     public bool AreOwn => ImagePrefix is not null;
 
     /// <param name="server">Null if it was not found.</param>

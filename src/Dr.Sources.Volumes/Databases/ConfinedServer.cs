@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Net.Sockets;
 using System.Text;
 using Dr.Infrastructure.Confinement;
 using Dr.Infrastructure.Hosts;
@@ -61,6 +62,25 @@ internal static class ConfinedServer
                 ExitCode = Math.Max(1, server.ExitCode),
             }
             : new HostResult(exitCode, "", $"{server.Error}\nerror: {failure?.Message}");
+    }
+
+    /// <summary>Waits until the server listens on a Unix socket.</summary>
+    public static async Task<Stream> ConnectAsync(string path, TimeProvider clock, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+            try
+            {
+                await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancellationToken);
+                return new NetworkStream(socket, ownsSocket: true);
+            }
+            catch (Exception exception) when (exception is SocketException or OperationCanceledException)
+            {
+                socket.Dispose();
+                await Task.Delay(Interval, clock, cancellationToken);
+            }
+        }
     }
 
     /// <summary>The rows of all statements of a command, as text. NULL is the empty string.</summary>

@@ -18,6 +18,17 @@ internal sealed record EngineVerdict(SourceProofState State, string Reason, stri
 
     public static EngineVerdict Passed { get; } = new(SourceProofState.Compared, "");
 
+    /// <summary>For an engine whose data may all expire. Unlike the loss of all tables, that is never damage.</summary>
+    public static EngineVerdict Empty { get; } = new(SourceProofState.Empty, "");
+
+    /// <summary>For a server that has failed before it read any data.</summary>
+    public static EngineVerdict NotRun(string detail) =>
+        NotChecked(
+            "this machine could not run its server",
+            "see \"What the check needs\" in docs/reference/databases.md",
+            detail
+        );
+
     public static EngineVerdict NotChecked(string reason, string hint, string detail = "") =>
         new(SourceProofState.OnlyRead, reason, detail, hint);
 

@@ -12,6 +12,9 @@ internal interface IEngineCheck
     /// <summary>The programs that it calls by name, which are in the directory of the server's program.</summary>
     IReadOnlyList<string> Tools => [];
 
+    /// <summary>The name under which a program file acts as the server, if it has several functions.</summary>
+    string ServerNameOf(string file) => file;
+
     /// <summary>Searches this machine, for a database whose own programs cannot be used.</summary>
     /// <returns>Null if no program can check that series.</returns>
     Task<RequiredServer?> FindProgramsAsync(

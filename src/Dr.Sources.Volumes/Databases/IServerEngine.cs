@@ -8,11 +8,19 @@ namespace Dr.Sources.Volumes.Databases;
 /// <summary>The part of a <see cref="DatabaseEngine"/> that works with a running server.</summary>
 internal interface IServerEngine
 {
-    /// <summary>The file names of its server's program. The working directory of that process must be its data directory.</summary>
+    /// <summary>The file names of its server's program.</summary>
     IReadOnlyList<string> Programs { get; }
 
     /// <summary>What its check needs of an image, apart from the usual directories of programs. Relative to the root.</summary>
     IReadOnlyList<string> OtherImagePaths => [];
+
+    /// <summary>Whether its scripts need the server's files. Otherwise they also run for a server that is root in a container, as another user.</summary>
+    bool NeedsServerUser => true;
+
+    /// <summary>The data directory of a process, as that sees the path; null if it has none.</summary>
+    /// <exception cref="DrException">The node does not answer, or the server has ended.</exception>
+    Task<string?> FindDataAsync(ServerProcess process, CancellationToken cancellationToken) =>
+        Task.FromResult<string?>(process.Directory);
 
     /// <summary>Adds the server's other directories, its family, and what prevents its copy. It does not log in.</summary>
     /// <param name="placeOf">Finds the volume of a path that the server has; null if it is on none that is backed up.</param>
@@ -34,7 +42,7 @@ internal interface IServerLogin
     string Method { get; }
 
     /// <inheritdoc cref="SnapshotDatabase.Version"/>
-    string Version { get; }
+    string? Version { get; }
 
     /// <inheritdoc cref="SnapshotDatabase.Settings"/>
     IReadOnlyDictionary<string, string> DataSettings { get; }

@@ -24,6 +24,9 @@ internal sealed partial record ProblemPatterns(Regex Collations, Regex Extension
             detail
         );
 
+    public static bool CouldNotRun(HostResult result) =>
+        result.ExitCode is ConfinedLauncher.Failed or 126 or 127 or Killed or IllegalInstruction;
+
     /// <summary>For one problem that an engine has reported.</summary>
     /// <param name="reason">For the case that it is damage.</param>
     /// <param name="context">Further output that may show the cause.</param>
@@ -66,18 +69,18 @@ internal sealed partial record ProblemPatterns(Regex Collations, Regex Extension
     /// <summary>For a program that has failed. Its first error is usually the cause.</summary>
     public EngineVerdict Evaluate(string reason, HostResult result)
     {
-        if (result.ExitCode is ConfinedLauncher.Failed or 126 or 127 or Killed or IllegalInstruction)
+        if (CouldNotRun(result))
         {
-            return EngineVerdict.NotChecked(
-                "this machine could not run its server",
-                "see \"What the check needs\" in docs/reference/databases.md",
-                result.LastLine
-            );
+            return EngineVerdict.NotRun(result.LastLine);
         }
 
         var errors = result.Error.Split('\n').Where(line => ErrorLine().IsMatch(line)).ToList();
         return Evaluate(reason, errors.FirstOrDefault(result.LastLine), string.Join('\n', errors));
     }
+
+    /// <summary>For a kind of problem that an engine does not have.</summary>
+    [GeneratedRegex("(?!)")]
+    public static partial Regex Never();
 
     [GeneratedRegex(@"\b(ERROR|FATAL|PANIC|DETAIL|[Ee]rror)[:\] ]|terminated by signal|got signal")]
     private static partial Regex ErrorLine();

@@ -9,7 +9,8 @@ namespace Dr.Sources.Volumes.Databases;
 
 /// <summary>The main process of a database server on a node, usually in a container.</summary>
 /// <remarks>Its methods throw a <see cref="HostException"/> or a <see cref="SourceUnavailableException"/>.</remarks>
-internal sealed class ServerProcess(NodeProgram node, NodeProcess process)
+/// <param name="acceptsOtherUser">See <see cref="RunProgram.AcceptsOtherUser"/>.</param>
+internal sealed class ServerProcess(NodeProgram node, NodeProcess process, bool acceptsOtherUser = false)
 {
     // Variables arrive on the first line of the input. No password is an argument, and no program of the node gets the container's variables.
     private const string Prelude = "newline='\n'; IFS= read -r variables && eval \"$variables\" || exit 1\n";
@@ -32,8 +33,16 @@ internal sealed class ServerProcess(NodeProgram node, NodeProcess process)
     /// <summary>As it sees the path.</summary>
     public string Program => process.Program;
 
-    /// <summary>Its working directory, which is its data directory, as it sees the path.</summary>
+    /// <summary>Its working directory, which is the data directory of most servers, as it sees the path.</summary>
     public string Directory => process.Directory;
+
+    /// <inheritdoc cref="NodeProcess.Title"/>
+    public string Title => process.Title;
+
+    public bool IsRoot => process.IsRoot;
+
+    /// <inheritdoc cref="NodeProcess.AvailableMemory"/>
+    public long AvailableMemory => process.AvailableMemory;
 
     /// <summary>The device of one of its directories, and the path there.</summary>
     public string LocationOf(string path) => NodeDirectories.LocationIn(_mounts, path);
@@ -43,7 +52,11 @@ internal sealed class ServerProcess(NodeProgram node, NodeProcess process)
 
     /// <summary>The variables of its container and its own. They hold passwords.</summary>
     public async Task<IReadOnlyDictionary<string, string>> ReadEnvironmentAsync(CancellationToken cancellationToken) =>
-        (await ExplainedAsync(node.RequestAsync(new ReadEnvironment(Key), cancellationToken))).Variables;
+        (await ReadStartupAsync(cancellationToken)).Variables;
+
+    /// <summary>Those variables, and its arguments.</summary>
+    public Task<ProcessEnvironment> ReadStartupAsync(CancellationToken cancellationToken) =>
+        ExplainedAsync(node.RequestAsync(new ReadEnvironment(Key), cancellationToken));
 
     public Task<OpenFiles> ListOpenFilesAsync(CancellationToken cancellationToken) =>
         ExplainedAsync(node.RequestAsync(new ListOpenFiles(Key), cancellationToken));
@@ -67,7 +80,8 @@ internal sealed class ServerProcess(NodeProgram node, NodeProcess process)
     }
 
     /// <summary>The request that runs such a script. The first line of its input must be <see cref="Variables"/>.</summary>
-    public RunProgram Enter(string script) => new(["/bin/sh", "-c", Prelude + script]) { Beside = Key };
+    public RunProgram Enter(string script) =>
+        new(["/bin/sh", "-c", Prelude + script]) { Beside = Key, AcceptsOtherUser = acceptsOtherUser };
 
     /// <summary>A line that exports some variables, and those of its environment that its programs need.</summary>
     /// <param name="variables">Those without a value are left out.</param>

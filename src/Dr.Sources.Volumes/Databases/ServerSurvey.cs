@@ -34,11 +34,15 @@ internal sealed class ServerSurvey(
         var directories = await NodeDirectories.ResolveAsync(node, paths, cancellationToken);
         foreach (var found in listed.Processes)
         {
-            var process = new ServerProcess(node, found);
+            var engine = engines.OfProgram(Path.GetFileName(found.Program));
+            var process = new ServerProcess(node, found, acceptsOtherUser: !engine.Server!.NeedsServerUser);
             VolumePlace? PlaceOf(string path) => FindPlace(present, directories, process, path);
-            if (PlaceOf(process.Directory) is { } data)
+            if (
+                await FindDataAsync(engine.Server, process, cancellationToken) is { } directory
+                && PlaceOf(directory) is { } data
+            )
             {
-                var server = new DatabaseServer(engines.OfProgram(Path.GetFileName(found.Program)), process, data)
+                var server = new DatabaseServer(engine, process, data)
                 {
                     EphemeralLimit = cluster.PodsOf(data.Volume).Min(pod => pod.EphemeralLimit),
                 };
@@ -47,6 +51,23 @@ internal sealed class ServerSurvey(
         }
 
         return servers;
+    }
+
+    // A process that has ended must not hide the other servers of its node.
+    private static async Task<string?> FindDataAsync(
+        IServerEngine engine,
+        ServerProcess process,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return await engine.FindDataAsync(process, cancellationToken);
+        }
+        catch (DrException exception) when (exception is HostException or SourceUnavailableException)
+        {
+            return null;
+        }
     }
 
     private static async Task<DatabaseServer> DescribeAsync(

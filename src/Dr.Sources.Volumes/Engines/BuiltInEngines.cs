@@ -19,8 +19,10 @@ internal static class BuiltInEngines
             MySqlEngine.MariaDb,
             new SqliteEngine(),
             new MongoDbEngine(),
-            new RedisEngine(),
+            RedisEngine.Redis,
+            RedisEngine.Valkey,
             new BboltEngine(),
-            new RocksDbEngine(),
+            RocksDbEngine.RocksDb,
+            RocksDbEngine.LevelDb,
         ]);
 }

@@ -31,8 +31,9 @@ internal sealed class ImageWrappers(ImageRoot image, string server, string folde
     private string Locales => Path.Join(folder, "locales");
 
     /// <param name="tools">The names of further programs in the server's directory.</param>
+    /// <param name="serverName">The name that the server must see as its own; null for that of its file.</param>
     /// <exception cref="IOException">The image lacks a program or is damaged, or the disk is full.</exception>
-    public void Write(IEnumerable<string> tools)
+    public void Write(IEnumerable<string> tools, string? serverName = null)
     {
         image.MakeLinksRelative();
         if (image.Resolve("/usr/lib/locale/locale-archive") is { } archive)
@@ -44,11 +45,23 @@ internal sealed class ImageWrappers(ImageRoot image, string server, string folde
         var variables = string.Join(' ', Variables().Select(SshCommandLine.Quote));
         foreach (var name in tools.Union([Path.GetFileName(server)]))
         {
-            var command = string.Join(' ', CommandOf(Require($"{server}/../{name}")).Select(SshCommandLine.Quote));
-            var script = Path.Join(Bin, name);
-            File.WriteAllText(script, $"#!/bin/sh\nexport {variables}\nexec {command} \"$@\"\n");
-            File.SetUnixFileMode(script, Executable);
+            WriteScript(name, CommandOf(Require($"{server}/../{name}")), variables);
         }
+
+        if (serverName is not null && serverName != Path.GetFileName(server))
+        {
+            var program = Require(server);
+            var link = File.CreateSymbolicLink(Path.Join(folder, serverName), program);
+            WriteScript(serverName, [.. CommandOf(program)[..^1], link.FullName], variables);
+        }
+    }
+
+    private void WriteScript(string name, string[] command, string variables)
+    {
+        var words = string.Join(' ', command.Select(SshCommandLine.Quote));
+        var script = Path.Join(Bin, name);
+        File.WriteAllText(script, $"#!/bin/sh\nexport {variables}\nexec {words} \"$@\"\n");
+        File.SetUnixFileMode(script, Executable);
     }
 
     private string[] CommandOf(string program)

@@ -53,7 +53,7 @@ internal sealed class DatabaseRows(Manifest manifest, DatabaseHistory history, D
                 "NOT PROVEN: it changed while it was copied file by file"
             ),
             SourceProofState.OnlyRead => (verdict.State, $"only read: {verdict.Reason}"),
-            _ when verdict.Tables == 0 => (SourceProofState.Empty, "empty"),
+            _ when verdict is { Tables: 0 } or { State: SourceProofState.Empty } => (SourceProofState.Empty, "empty"),
             _ => (verdict.State, "passed"),
         };
         var facts = database.Row.Database! with
@@ -63,7 +63,10 @@ internal sealed class DatabaseRows(Manifest manifest, DatabaseHistory history, D
             Obstacle = ObstacleOf(database, verdict),
         };
         _rows.Add((database.Snapshot.Name, database.Row with { State = state, Text = result, Database = facts }));
-        if (verdict.State != SourceProofState.Compared && !database.Snapshot.IgnoresDatabases)
+        if (
+            verdict.State is not (SourceProofState.Compared or SourceProofState.Empty)
+            && !database.Snapshot.IgnoresDatabases
+        )
         {
             var finding = FindingOf(database, verdict);
             _findings.Add(

@@ -68,12 +68,15 @@ internal sealed class OwnPrograms(PointRepositories repositories, Sandbox sandbo
 
         await RunAsync(CleanScript, folder, cancellationToken);
         var wrappers = new ImageWrappers(new ImageRoot(root), programs.Server, folder);
-        wrappers.Write(database.Engine.Check!.Tools);
+        var check = database.Engine.Check!;
+        var name = check.ServerNameOf(Path.GetFileName(programs.Server));
+        wrappers.Write(check.Tools, name);
         await RunAsync(ShareScript, folder, cancellationToken);
-        var server = Path.Join(wrappers.Bin, Path.GetFileName(programs.Server));
+        var server = Path.Join(wrappers.Bin, name);
         return new(server, ConfinedPrograms.In(wrappers.Bin) with { AreUntrusted = true })
         {
             ImagePrefix = wrappers.Prefix,
+            ImageRoot = root,
         };
     }
 

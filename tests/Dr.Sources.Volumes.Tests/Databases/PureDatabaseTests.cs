@@ -61,6 +61,16 @@ public sealed class PureDatabaseTests
     )]
     [InlineData("PostgreSQL 17", "global/pg_control=", "PG_VERSION=17\n", "base/1/PG_VERSION=3\n")]
     [InlineData("PostgreSQL ", "global/pg_control=", "PG_VERSION=$(reboot)")]
+    [InlineData("LevelDB ", "MANIFEST-000000=")]
+    [InlineData("RocksDB ", "MANIFEST-000005=", "OPTIONS-000007=")]
+    [InlineData("Redis ", "appendonly.aof=*2")]
+    [InlineData("Redis 6.2.6", "dump.rdb=REDIS0009?\tredis-ver?6.2.6?")]
+    [InlineData(
+        "Valkey 9.0.3",
+        "dump.rdb=REDIS0009?\tredis-ver?6.2.6?",
+        "log/a.1.base.rdb=VALKEY080?\nvalkey-ver?9.0.3?",
+        "log/a.1.incr.aof="
+    )]
     [InlineData("", "pg_control=", "MANIFEST-1.txt=", "short=SQLite")]
     public void The_first_bytes_of_some_files_show_the_engine_and_its_version(string expected, params string[] files)
     {
@@ -80,7 +90,19 @@ public sealed class PureDatabaseTests
     [Fact]
     public void The_names_that_points_store_for_the_engines_stay_the_same() =>
         Assert.Superset(
-            new HashSet<string> { "PostgreSQL", "MySQL", "MariaDB", "SQLite", "MongoDB", "Redis", "bbolt", "RocksDB" },
+            new HashSet<string>
+            {
+                "PostgreSQL",
+                "MySQL",
+                "MariaDB",
+                "SQLite",
+                "MongoDB",
+                "Redis",
+                "Valkey",
+                "bbolt",
+                "RocksDB",
+                "LevelDB",
+            },
             BuiltInEngines.Catalog.All.Select(engine => engine.Name).ToHashSet()
         );
 

@@ -12,12 +12,15 @@ public sealed class UncheckedDatabaseTests(SharedApiServer servers)
     {
         using var lab = await VolumeFixture.StartAsync(servers);
         await lab.AddAsync("data");
-        await lab.ShellAsync("mkdir data/cache; echo x >data/cache/appendonly.aof");
+        await lab.ShellAsync("mkdir data/cache; echo x >data/cache/MANIFEST-000000");
         await lab.BackUpAsync();
         await lab.ProveAsync(0);
         await lab.ShellAsync("mkdir -p data/pg/global; echo 99 | tee data/pg/PG_VERSION >data/pg/global/pg_control");
         await lab.BackUpAsync();
-        Assert.Matches(@"Redis, [^;]*; Dr has no check for Redis", (await lab.RunAsync(0, "dr-service status")).Out);
+        Assert.Matches(
+            @"LevelDB, [^;]*; Dr has no check for LevelDB",
+            (await lab.RunAsync(0, "dr-service status")).Out
+        );
 
         await lab.ProveAsync(0);
 
