@@ -175,6 +175,7 @@ spec:
     - {metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], storageClassName: replicated, resources: {requests: {storage: 2Gi}}}}
 ---
 # An application that Dr does not know. It appends to the files `a` and `z` in turn, and reports the sizes that it found at its start.
+# It also overwrites `pages` more often than that can be read, so it needs a pause.
 apiVersion: v1
 kind: Namespace
 metadata: {name: ledger}
@@ -200,7 +201,8 @@ spec:
               # Without this file, a backup soon after a restore would find that the volume has shrunk.
               seq 50000 >numbers
               touch a z; stat -c %s a z >/tmp/sizes; : >a; : >z; mv /tmp/sizes /tmp/found
-              while :; do echo >>a; echo >>z; usleep 10000; done
+              dd if=/dev/null of=pages bs=1M seek=300
+              while :; do echo >>a; echo >>z; echo 1<>pages; usleep 10000; done
           volumeMounts: [{name: data, mountPath: /data}]
   volumeClaimTemplates:
     - {metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], storageClassName: replicated, resources: {requests: {storage: 2Gi}}}}

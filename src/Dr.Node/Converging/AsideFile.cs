@@ -37,9 +37,9 @@ internal sealed class AsideFile(AsideLimits limits) : IDisposable
 
     public bool HasStampOf(in FileStatus status) => _stamp == status.Stamp;
 
-    /// <param name="isMapped">Its stamp says nothing about its content.</param>
+    /// <param name="distrustsStamp">Its stamp says nothing about its content, as for a mapped file.</param>
     /// <returns>Whether its content has changed.</returns>
-    public bool Read(SafeFileHandle source, in FileStatus status, bool isMapped)
+    public bool Read(SafeFileHandle source, in FileStatus status, bool distrustsStamp)
     {
         Observe(status);
         var remaining = status.Tick - Stopwatch.GetElapsedTime(_stampSeen);
@@ -49,14 +49,14 @@ internal sealed class AsideFile(AsideLimits limits) : IDisposable
             Thread.Sleep(remaining);
         }
 
-        IsSettled = !isMapped && (waits || remaining <= TimeSpan.Zero);
+        IsSettled = !distrustsStamp && (waits || remaining <= TimeSpan.Zero);
         FileBlocks.WaitForRunningWrite(source);
         var hadContent = Copy.Length > 0;
         var change = Update(source, 0, status.Size);
         if (
             change == ContentChange.Appended
             && hadContent
-            && !isMapped
+            && !distrustsStamp
             && _rewrites <= MaxRewritesOfLog
             && limits.AllowsGrowingFile
         )

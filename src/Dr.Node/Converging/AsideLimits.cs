@@ -14,6 +14,8 @@ internal sealed class AsideLimits(SpaceReservation space, CancellationToken canc
 
     private static readonly TimeSpan s_maxStep = TimeSpan.FromMinutes(3);
 
+    // For other writers. If no space is left, this session ends, and so does one that keeps the log of a server on the same disk.
+    private readonly long _spare = space.Remaining / 3;
     private long _names;
     private long _checks;
     private long _stepStarted;
@@ -32,8 +34,7 @@ internal sealed class AsideLimits(SpaceReservation space, CancellationToken canc
 
     public string NextName() => $"{++_names}";
 
-    // The rest is for other writers, because the session ends if none is left.
-    public bool Fits(long bytes) => bytes <= 0 || bytes + FileBlocks.Size < space.Remaining / 4 * 3;
+    public bool Fits(long bytes) => bytes <= 0 || bytes + FileBlocks.Size < space.Remaining - _spare;
 
     public void BeginStep() => _stepStarted = Stopwatch.GetTimestamp();
 

@@ -270,13 +270,16 @@ internal sealed class VolumeComparison(
         try
         {
             using var source = parent.OpenFile(FileName.FromRaw(entry.Name));
-            if (!FileStatus.Of(source).IsSameFile(status))
-            {
-                Retry(entry);
-                return;
-            }
-
-            if (content.Read(source, status, mapped.Contains(status.Inode)))
+            // If it has just been replaced, the last round of a volume that does not converge must still have one of its versions.
+            var opened = FileStatus.Of(source);
+            var isReplaced = !opened.IsSameFile(status);
+            if (
+                content.Read(
+                    source,
+                    isReplaced ? opened : status,
+                    distrustsStamp: isReplaced || mapped.Contains(status.Inode)
+                ) || isReplaced
+            )
             {
                 _found.Add(entry);
             }
@@ -297,7 +300,7 @@ internal sealed class VolumeComparison(
         }
     }
 
-    /// <summary>For an entry that was replaced between its status and its opening.</summary>
+    /// <summary>For an entry that was removed between its status and its opening.</summary>
     private void Retry(EntryName entry)
     {
         Remove(entry);

@@ -200,7 +200,7 @@ internal sealed class MomentAttempt(
         return result with
         {
             IsConverged = isConverged,
-            MomentFailure = isConverged && !result.Wanted.SharesMoment ? null : result.MomentFailure,
+            MomentFailure = isConverged && _results.Count + servers.Count == 1 ? null : result.MomentFailure,
         };
     }
 

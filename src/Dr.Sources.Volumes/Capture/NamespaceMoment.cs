@@ -19,7 +19,9 @@ internal sealed class NamespaceMoment(
         var result = await AttemptAsync(passes, cancellationToken);
         // After a long pass, the changes may be too many, or the pod may have been replaced. A server's files cannot be read again now.
         var isRepeated = false;
-        foreach (var name in result.Failed.Where(name => passes[name].Wanted.Excluded is []))
+        foreach (
+            var name in result.Failed.Where(name => passes[name] is { Wanted.Excluded: [], IsAcknowledged: false })
+        )
         {
             if (await RepeatPassAsync(passes[name], cancellationToken) is { } repeated)
             {

@@ -8,7 +8,7 @@ namespace Dr.Sources.Volumes.Capture;
 /// <summary>Searches the moment of a namespace while the pods of some volumes are frozen. Nothing is stored during that time.</summary>
 internal sealed class PausedSearch(NodeCopies nodes, MomentSearch search, CancellationToken cancellationToken)
 {
-    // A confirmation that fails has taught the node what else to check.
+    // Another volume may have been busy, or the confirmation may have found a change without an event.
     private const int MaxPauses = 3;
 
     // For the volumes of other pods to stop changing.
@@ -52,14 +52,15 @@ internal sealed class PausedSearch(NodeCopies nodes, MomentSearch search, Cancel
         try
         {
             var frozen = await FindFrozenAsync(servers);
-            for (var pause = 1; pause <= MaxPauses; pause++)
+            for (var pause = 1; pause <= MaxPauses && volumes.TrueForAll(volume => volume.Failure is null); pause++)
             {
+                await search.CatchUpAsync(volumes);
                 // A frozen server does not answer, so it comes first.
                 await search.MarkAsync(frozen);
                 var moment = await WhileFrozenAsync(() =>
                     search.FindUnconfirmedAsync(volumes, [.. servers.Except(frozen)], s_limit)
                 );
-                if (moment is null || await search.ConfirmAsync(volumes))
+                if (moment is not null && await search.ConfirmAsync(volumes))
                 {
                     return moment;
                 }

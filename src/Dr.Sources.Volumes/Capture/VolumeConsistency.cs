@@ -65,8 +65,9 @@ internal static class VolumeConsistency
         // It may have written to a volume that looks unchanged, while another one was read.
         var isSpread = server.Volumes.Count > 1;
         var isTorn = lacksData || (isSpread && !result.HasHook && server.Volumes.Except(sharing).Any());
-        foreach (var database in server.On(result.Name, Consistency.Database).Select(result.Scan.Complete))
+        foreach (var found in server.On(result.Name, Consistency.Database).Select(result.Scan.Complete))
         {
+            var database = found with { Engine = server.Login?.Engine.Name ?? found.Engine };
             var plain = isTorn
                 ? Consistency.Changed
                 : Plain(

@@ -49,6 +49,9 @@ internal sealed class MomentSearch(TimeProvider clock, CancellationToken cancell
         TimeSpan limit
     ) => RepeatAsync(volumes, limit, _ => TryAsync(volumes, servers, allowsGrowth: true));
 
+    /// <summary>Sets aside what has changed so far, so that the next round is short.</summary>
+    public Task CatchUpAsync(List<MomentVolume> volumes) => RunAsync(RoundKind.Check, volumes);
+
     public async Task<bool> ConfirmAsync(List<MomentVolume> volumes) =>
         await RunAsync(RoundKind.Confirm, volumes) is not null;
 
