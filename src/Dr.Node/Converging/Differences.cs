@@ -14,6 +14,15 @@ internal sealed class Differences
 
     public bool HasGrown { get; set; }
 
+    /// <summary>Removes an entry from the tracked state. That is a change if it was there.</summary>
+    public void Remove(EntryName entry)
+    {
+        if (entry.Directory.Remove(entry.Name))
+        {
+            Add(entry);
+        }
+    }
+
     public void Add(EntryName entry)
     {
         if (Paths.Count < MaxPaths)

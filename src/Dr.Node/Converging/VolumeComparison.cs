@@ -113,7 +113,7 @@ internal sealed class VolumeComparison(
         deleted.ExceptWith(entries.Select(entry => entry.Name));
         foreach (var name in deleted)
         {
-            Remove(new EntryName(directory, name));
+            _found.Remove(new EntryName(directory, name));
         }
 
         entries.ForEach(entry => Compare(entry, opened, isRecursive));
@@ -152,7 +152,7 @@ internal sealed class VolumeComparison(
         limits.Check();
         if (!volume.Includes(entry) || !TrackedVolume.TryReadStatus(entry, parent, out var status))
         {
-            Remove(entry);
+            _found.Remove(entry);
         }
         else if (status.IsDirectory)
         {
@@ -160,7 +160,7 @@ internal sealed class VolumeComparison(
         }
         else
         {
-            CompareFile(entry, parent, status);
+            new FileComparison(volume, mapped, limits, _found).Run(entry, parent, status);
         }
     }
 
@@ -174,7 +174,7 @@ internal sealed class VolumeComparison(
         var directory = entry.Directory.Subdirectories.GetValueOrDefault(entry.Name);
         if (directory?.Inode != inode)
         {
-            Remove(entry);
+            _found.Remove(entry);
             directory = entry.Directory.Subdirectories[entry.Name] = new TrackedDirectory(entry, inode);
         }
         else if (!isRecursive)
@@ -185,133 +185,12 @@ internal sealed class VolumeComparison(
         using var opened = directory.OpenIn(parent);
         if (opened is null)
         {
-            Retry(entry);
+            // It was replaced just now.
+            _found.Remove(entry);
+            volume.Polled.Add(entry);
             return;
         }
 
         Walk(directory, opened, isRecursive: true);
-    }
-
-    private void CompareFile(EntryName entry, OpenDirectory parent, in FileStatus status)
-    {
-        if (entry.File?.Inode != status.Inode || entry.File.IsRegular != status.IsRegularFile)
-        {
-            Remove(entry);
-        }
-
-        var known = entry.File;
-        if (
-            known?.Metadata is null
-            && volume.Baseline.Contains(entry.KeyOf(status))
-            && mapped.Flush(parent, FileName.FromRaw(entry.Name), status)
-        )
-        {
-            entry.Directory.Files![entry.Name] = new(status.Stamp, status.Inode, status.IsRegularFile, null, null);
-            return;
-        }
-
-        if (known?.Content is { } content && TryKeep(entry, content, status))
-        {
-            return;
-        }
-
-        var file = known;
-        if (file?.Metadata is null || file.Stamp != status.Stamp)
-        {
-            var copy = known?.Content ?? (status.IsRegularFile ? new AsideFile(limits) : null);
-            file = new(
-                status.Stamp,
-                status.Inode,
-                status.IsRegularFile,
-                MetadataReader.Read(parent, entry.Name, status),
-                copy
-            );
-            entry.Directory.Files![entry.Name] = file;
-            _found.Add(entry);
-        }
-
-        if (file.Content is not null)
-        {
-            Read(entry, parent, file.Content, status);
-        }
-    }
-
-    /// <returns>False if the file must be read.</returns>
-    private bool TryKeep(EntryName entry, AsideFile content, in FileStatus status)
-    {
-        var hasSameAccess =
-            entry.File!.Metadata is { } old
-            && (old.Mode, old.User, old.Group) == (status.Mode, status.User, status.Group);
-        if (content.Growing is null)
-        {
-            if (!content.IsSettled || !content.HasStampOf(status))
-            {
-                return false;
-            }
-        }
-        else if (hasSameAccess && status.Size >= content.Copy.Length && (!content.IsSmall || content.RereadStart()))
-        {
-            // The start of a large file is read again only once, by the audit.
-            _found.HasGrown |= !content.HasStampOf(status);
-        }
-        else
-        {
-            content.EndGrowth();
-            _found.Add(entry);
-            return false;
-        }
-
-        PollIfNeeded(entry, content);
-        return true;
-    }
-
-    private void Read(EntryName entry, OpenDirectory parent, AsideFile content, in FileStatus status)
-    {
-        try
-        {
-            using var source = parent.OpenFile(FileName.FromRaw(entry.Name));
-            // If it has just been replaced, the last round of a volume that does not converge must still have one of its versions.
-            var opened = FileStatus.Of(source);
-            var isReplaced = !opened.IsSameFile(status);
-            if (
-                content.Read(
-                    source,
-                    isReplaced ? opened : status,
-                    distrustsStamp: isReplaced || mapped.Contains(status.Inode)
-                ) || isReplaced
-            )
-            {
-                _found.Add(entry);
-            }
-
-            PollIfNeeded(entry, content);
-        }
-        catch (RequestFailedException exception) when (exception.Kind == FailureKind.NotFound)
-        {
-            Retry(entry);
-        }
-    }
-
-    private void PollIfNeeded(EntryName entry, AsideFile content)
-    {
-        if (content.NeedsPolling)
-        {
-            volume.Polled.Add(entry);
-        }
-    }
-
-    /// <summary>For an entry that was removed between its status and its opening.</summary>
-    private void Retry(EntryName entry)
-    {
-        Remove(entry);
-        volume.Polled.Add(entry);
-    }
-
-    private void Remove(EntryName entry)
-    {
-        if (entry.Directory.Remove(entry.Name))
-        {
-            _found.Add(entry);
-        }
     }
 }

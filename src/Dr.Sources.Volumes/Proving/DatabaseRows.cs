@@ -48,10 +48,11 @@ internal sealed class DatabaseRows(Manifest manifest, DatabaseHistory history, D
             SourceProofState.Failed => (verdict.State, $"DAMAGED: {verdict.Reason}"),
             SourceProofState.Abnormal => (verdict.State, $"NOT USABLE: {verdict.Reason}"),
             // An engine cannot determine whether rows are missing that no other page refers to.
-            _ when database is { Database.Consistency: Consistency.Changed, Snapshot.IgnoresDatabases: false } => (
-                SourceProofState.Abnormal,
-                "NOT PROVEN: it changed while it was copied file by file"
-            ),
+            _ when database
+                    is {
+                        Database.Consistency: Consistency.Changed,
+                        Snapshot: { IgnoresDatabases: false, MayBeInconsistent: false }
+                    } => (SourceProofState.Abnormal, "NOT PROVEN: it changed while it was copied file by file"),
             SourceProofState.OnlyRead => (verdict.State, $"only read: {verdict.Reason}"),
             _ when verdict is { Tables: 0 } or { State: SourceProofState.Empty } => (SourceProofState.Empty, "empty"),
             _ => (verdict.State, "passed"),

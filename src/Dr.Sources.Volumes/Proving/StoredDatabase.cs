@@ -24,6 +24,10 @@ internal sealed record StoredDatabase(VolumeSnapshot Snapshot, SnapshotDatabase 
                 "volumes.ignoreDatabases in dr.yaml lists its volume",
                 ""
             ),
+            { Snapshot.MayBeInconsistent: true, Database.Consistency: Consistency.Changed } => EngineVerdict.NotChecked(
+                "it is not consistent, and volumes.acknowledgeInconsistent in dr.yaml lists its volume",
+                ""
+            ),
             { Engine.Check: null } => EngineVerdict.NotChecked(
                 $"Dr has no check for {Database.Engine}",
                 "restore its claim under another name from time to time, and check it with its own tools"

@@ -8,6 +8,9 @@ namespace Dr.Sources.Volumes.Tests.Databases;
 [Slow]
 public sealed class FileDatabaseTests(SharedApiServer servers) : IAsyncLifetime
 {
+    // Such a database cannot be read between two of its transactions.
+    private const string Large = "CREATE TABLE filler AS SELECT zeroblob(100000000)";
+
     private VolumeFixture _lab = null!;
     private Workload _app = null!;
 
@@ -25,8 +28,8 @@ public sealed class FileDatabaseTests(SharedApiServer servers) : IAsyncLifetime
         await _app.RunAsync(
             """cd /srv/data; mkdir 'sub dir'; touch 'sub dir/#' "sub dir/$(printf '\377\n\\')" "sub dir/$(printf '\t')" """
         );
-        await LoadSqliteAsync(_app, "wal");
-        await LoadSqliteAsync(_app, Odd, "PRAGMA journal_mode=DELETE");
+        await LoadSqliteAsync(_app, "wal", $"{Large}; PRAGMA journal_mode=WAL");
+        await LoadSqliteAsync(_app, Odd, $"{Large}; PRAGMA journal_mode=DELETE");
         await _app.RunAsync(
             """python3 -c 'import sqlite3; sqlite3.connect("/srv/data/idle.db").execute("CREATE TABLE t (x)")'"""
         );
@@ -38,6 +41,12 @@ public sealed class FileDatabaseTests(SharedApiServer servers) : IAsyncLifetime
         Assert.Equal(
             ["data database", "SQLite idle.db unchanged", $"SQLite {Odd} database", "SQLite wal database"],
             await ConsistencyAsync(_lab)
+        );
+        var snapshot = (await SnapshotsAsync(_lab))[0]!;
+        Assert.InRange(
+            (DateTimeOffset)snapshot["databases"]![2]!["copiedAt"]!,
+            (DateTimeOffset)snapshot["capturedAt"]!,
+            (DateTimeOffset)snapshot["moment"]!
         );
         (await _lab.ProveAsync(0)).AssertDatabases(
             "data:/idle.db compared",
@@ -74,7 +83,7 @@ public sealed class FileDatabaseTests(SharedApiServer servers) : IAsyncLifetime
     [Fact]
     public async Task A_SQLite_database_that_keeps_its_lock_is_a_warning()
     {
-        await LoadSqliteAsync(_app, "app.db", "PRAGMA locking_mode=EXCLUSIVE");
+        await LoadSqliteAsync(_app, "app.db", $"{Large}; PRAGMA locking_mode=EXCLUSIVE");
 
         var backup = await _lab.RunAsync(3, "dr-service backup production --json");
 

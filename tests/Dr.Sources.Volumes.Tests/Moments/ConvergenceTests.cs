@@ -148,6 +148,7 @@ public sealed class ConvergenceTests(SharedApiServer servers) : IAsyncLifetime
         await _lab.ProveAsync(3);
 
         _lab.Configure($"{finding["hint"]}".Split('`')[3]);
+        await app.RunAsync("touch /srv/data/WiredTiger.turtle");
         await _lab.BackUpAsync();
         await app.KillAsync();
         await _lab.ProveAsync(0);

@@ -19,7 +19,7 @@ public sealed class RandomWriteTests(SharedApiServer servers)
     [Theory, Slow]
     [InlineData(2, "true")]
     [InlineData(3, $"{CoarseDisk}; mkdir disk/{{a,b}}; mount --bind disk/a a; mount --bind disk/b b")]
-    [InlineData(4, $"{CoarseDisk}; mkdir disk/b; bindfs disk/b b")]
+    [InlineData(4, $"{CoarseDisk}; mkdir disk/b; rm b/random; bindfs disk/b b")]
     [InlineData(5, "mount -t tmpfs tmpfs a")]
     public Task That_holds_on_each_kind_of_file_system(int seed, string setUp) => RunAsync(seed, backups: 6, setUp);
 
