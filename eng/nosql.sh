@@ -28,7 +28,7 @@ install_server() {
   say "$1: $target"
 }
 
-[ $# -gt 0 ] || set -- valkey-server=9.0.3 redis-server=6.2.6 redis-server=8.6.2 mongodb=8.0.23
+[ $# -gt 0 ] || set -- valkey-server=9.0.3 redis-server=6.2.6 redis-server=8.6.2 mongodb=8.0.23 mongodb=8.3.7
 for package in "$@"; do
   locked nosql install_server "$package"
 done

@@ -9,6 +9,7 @@ internal static class CachedServers
     public const string Redis = "redis-server-8.6.2";
     public const string OldRedis = "redis-server-6.2.6";
     public const string MongoDb = "mongodb-8.0.23";
+    public const string NewMongoDb = "mongodb-8.3.7";
 
     private static readonly string[] s_options = ["--env=PATH=/opt/server/bin:/usr/bin", "--workdir=/srv/data"];
 
@@ -50,7 +51,7 @@ internal static class CachedServers
 
     private static string FolderOf(string package)
     {
-        var program = package == MongoDb ? "/bin/mongod" : "/bin/redis-cli";
+        var program = package is MongoDb or NewMongoDb ? "/bin/mongod" : "/bin/redis-cli";
         return TestCache.Require($"nosql/{package}{program}", "eng/nosql.sh")[..^program.Length];
     }
 }

@@ -50,7 +50,7 @@ public sealed class MongoDbTests(SharedApiServer servers) : IAsyncLifetime
 
         await _lab.BackUpAsync();
 
-        await AssertPassesAsync();
+        await AssertPassesAsync("8.0.23 2");
         await _lab.RunAsync(0, "dr-service status");
         await server.LoseAndRestoreAsync("data");
         Assert.Equal("5000", await RunAsync(LogIn, "print(shop.orders.count_documents({}))"));
@@ -61,15 +61,20 @@ public sealed class MongoDbTests(SharedApiServer servers) : IAsyncLifetime
         (await _lab.ProveAsync(3)).AssertDatabases("data:/db failed");
     }
 
-    [Fact]
-    public async Task A_member_of_a_replica_set_is_validated_with_its_oplog_and_its_journal_on_another_claim()
+    [Theory]
+    [InlineData(MongoDb, "8.0.23 2")]
+    [InlineData(NewMongoDb, "8.3.7 ")]
+    public async Task A_member_of_a_replica_set_is_validated_with_its_oplog_and_its_journal_on_another_claim(
+        string package,
+        string facts
+    )
     {
         await _lab.AddAsync("journal");
         await _lab.ShellAsync("mkdir -p data/db/journal; chown 65534 journal");
         var journal = $"--volume={_lab.PathOf("journal")}:/srv/data/db/journal";
         await using var server = await StartInstalledAsync(
             _lab,
-            MongoDb,
+            package,
             $"{Server} --replSet shop --wiredTigerJournalCompressor zstd",
             Sockets,
             journal
@@ -82,15 +87,17 @@ public sealed class MongoDbTests(SharedApiServer servers) : IAsyncLifetime
 
         await _lab.BackUpAsync();
 
-        await AssertPassesAsync();
+        await AssertPassesAsync(facts);
     }
 
-    [Fact]
-    public async Task An_index_that_lacks_a_document_is_damage()
+    [Theory]
+    [InlineData(MongoDb)]
+    [InlineData(NewMongoDb)]
+    public async Task An_index_that_lacks_a_document_is_damage(string package)
     {
         await using var server = await StartInstalledAsync(
             _lab,
-            MongoDb,
+            package,
             $"{Server} --setParameter enableTestCommands=1",
             Sockets
         );
@@ -131,11 +138,11 @@ public sealed class MongoDbTests(SharedApiServer servers) : IAsyncLifetime
     private Task<string> RunAsync(params string[] statements) =>
         _lab.ShellAsync($"/usr/bin/python3 - <<'END'\n{Client}\n{string.Join('\n', statements)}\nEND");
 
-    private async Task AssertPassesAsync()
+    private async Task AssertPassesAsync(string versionAndTables)
     {
         var proof = await _lab.ProveAsync(0);
         proof.AssertDatabases("data:/db compared");
         var database = proof.DatabaseRows().Single()["database"]!;
-        Assert.Equal("MongoDB 8.0.23 2", $"{database["engine"]} {database["version"]} {database["tables"]}");
+        Assert.Equal($"MongoDB {versionAndTables}", $"{database["engine"]} {database["version"]} {database["tables"]}");
     }
 }

@@ -6,6 +6,8 @@ namespace Dr.Sources.Volumes.Engines.MongoDb;
 /// <summary>Runs a full <c>validate</c> on each collection of a confined server.</summary>
 internal sealed class CollectionValidation(TimeProvider clock)
 {
+    public const string Invalid = "a collection is not valid";
+
     private const int NotSupportedOnView = 166;
 
     // Documents may be older than the validator of their collection. Some versions report that as an error.
@@ -43,10 +45,7 @@ internal sealed class CollectionValidation(TimeProvider clock)
                 );
                 if (FindProblem(reply) is { } problem)
                 {
-                    var found = MongoDbCheck.Problems.Evaluate(
-                        "a collection is not valid",
-                        $"{database}.{collection}: {problem}"
-                    );
+                    var found = MongoDbCheck.Problems.Evaluate(Invalid, $"{database}.{collection}: {problem}");
                     Verdict = EngineVerdict.Worst([Verdict, found]);
                 }
             }

@@ -80,17 +80,23 @@ internal sealed partial class MongoDbCheck : IEngineCheck
             .Select(marker => marker.Option)
             .ToList();
         var collections = new CollectionValidation(database.Clock);
-        var ended = await RecoverAsync(database, options, collections, cancellationToken);
+        var ended = await RecoverAsync(database, options, ServeAsync);
 
         // A new member has no checkpoint from which the oplog could be replayed.
         if (!collections.HasStarted && NoReplay().IsMatch(ended.Error) && options.Remove(ReplayOplog))
         {
-            ended = await RecoverAsync(database, options, collections, cancellationToken);
+            ended = await RecoverAsync(database, options, ServeAsync);
         }
 
         if (ended.Succeeded)
         {
             return collections.Verdict;
+        }
+
+        // MongoDB 8.3 does not serve unless it may list the network interfaces, which no confined program can.
+        if (!collections.HasStarted && NeedsNetwork().IsMatch(ended.Error))
+        {
+            return await ValidateOfflineAsync(database, options, cancellationToken);
         }
 
         var failure = EvaluateFailure(ended);
@@ -101,28 +107,59 @@ internal sealed partial class MongoDbCheck : IEngineCheck
                 failure.Detail
             )
             : EngineVerdict.Worst([collections.Verdict, failure]);
+
+        Task<HostResult> ServeAsync(string[] command) =>
+            ConfinedServer.RunAsync(database, s_serve, command, collections.RunAsync, cancellationToken);
+    }
+
+    private static async Task<EngineVerdict> ValidateOfflineAsync(
+        RestoredDatabase database,
+        List<string> options,
+        CancellationToken cancellationToken
+    )
+    {
+        var ended = await RecoverAsync(
+            database,
+            [.. options.Except([ReplayOplog]), "--validate"],
+            command => database.Folder.RunAsync(s_serve, command, cancellationToken)
+        );
+        if (InvalidCollection().Match(ended.Error) is { Success: true } invalid)
+        {
+            return Problems.Evaluate(
+                CollectionValidation.Invalid,
+                $"{invalid.Groups["name"]}: {invalid.Groups["errors"]}"
+            );
+        }
+
+        if (!ended.Succeeded)
+        {
+            return EvaluateFailure(ended);
+        }
+
+        return ended.Error.Contains("Offline validation detected no issues", StringComparison.Ordinal)
+            ? EngineVerdict.Passed
+            : EngineVerdict.NotChecked(
+                "its server did not report a result for all collections",
+                "restore its claim under another name, and run `mongod --validate` on it"
+            );
     }
 
     // No file records how the journal is compressed.
     private static async Task<HostResult> RecoverAsync(
         RestoredDatabase database,
         List<string> options,
-        CollectionValidation collections,
-        CancellationToken cancellationToken
+        Func<string[], Task<HostResult>> run
     )
     {
         var failures = new List<HostResult>();
         foreach (var compressor in s_journalCompressors)
         {
-            string[] command = [database.Programs.Server, $"--wiredTigerJournalCompressor={compressor}", .. options];
-            var ended = await ConfinedServer.RunAsync(
-                database,
-                s_serve,
-                command,
-                collections.RunAsync,
-                cancellationToken
-            );
-            if (collections.HasStarted || !ended.Error.Contains($"{compressor} error", StringComparison.Ordinal))
+            var ended = await run([
+                database.Programs.Server,
+                $"--wiredTigerJournalCompressor={compressor}",
+                .. options,
+            ]);
+            if (ended.Succeeded || !ended.Error.Contains($"{compressor} error", StringComparison.Ordinal))
             {
                 return ended;
             }
@@ -139,8 +176,9 @@ internal sealed partial class MongoDbCheck : IEngineCheck
 
         // The innermost message of a line has the cause.
         var cause = errors.FirstOrDefault(server.LastLine).Split("\"msg\":")[^1];
-        return
-            ProblemPatterns.CouldNotRun(server) || !server.Error.Contains("MongoDB starting", StringComparison.Ordinal)
+        var isDenied = cause.Contains("Operation not permitted", StringComparison.Ordinal);
+        var hasStarted = server.Error.Contains("MongoDB starting", StringComparison.Ordinal);
+        return ProblemPatterns.CouldNotRun(server) || isDenied || !hasStarted
             ? EngineVerdict.NotRun(cause)
             : Problems.Evaluate(
                 "its server did not recover, or ended during the check",
@@ -165,6 +203,12 @@ internal sealed partial class MongoDbCheck : IEngineCheck
     // The log is JSON since 4.4.
     [GeneratedRegex("""^\S+"s":"[EF]"|^\S+ [EF] |xception in initAndListen""")]
     private static partial Regex ErrorLine();
+
+    [GeneratedRegex("initAndListen, terminating.*getifaddrs failed")]
+    private static partial Regex NeedsNetwork();
+
+    [GeneratedRegex("""Offline validation result.*?"valid":false.*?"ns":"(?<name>[^"]*)".*?"errors":(?<errors>.*)""")]
+    private static partial Regex InvalidCollection();
 
     [GeneratedRegex("without a stable checkpoint|no oplog found")]
     private static partial Regex NoReplay();

@@ -15,8 +15,14 @@ internal sealed class MongoDbEngine : DatabaseEngine
 
     public override IEngineCheck Check { get; } = new MongoDbCheck();
 
+    /// <summary>Newer servers keep a second instance of WiredTiger for large queries, and discard it when they start.</summary>
+    public static bool IsTemporary(string path) => $"/{path}/".Contains("/_tmp/spilldb/", StringComparison.Ordinal);
+
     public override IEnumerable<FoundDatabase> Recognize(FileSamples files) =>
-        files.DirectoriesWith(name => name == Marker).Select(directory => new FoundDatabase(this, directory));
+        files
+            .DirectoriesWith(name => name == Marker)
+            .Where(directory => !IsTemporary(directory))
+            .Select(directory => new FoundDatabase(this, directory));
 
     public override bool HasRemains(string database, IReadOnlyList<string> files) =>
         files.Contains(Path.Combine(database, "_mdb_catalog.wt"));

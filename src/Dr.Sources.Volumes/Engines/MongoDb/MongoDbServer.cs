@@ -16,7 +16,7 @@ internal sealed class MongoDbServer : IServerEngine
 
     public async Task<string?> FindDataAsync(ServerProcess process, CancellationToken cancellationToken)
     {
-        var files = (await process.ListOpenFilesAsync(cancellationToken)).Files;
+        var files = await ListFilesAsync(process, cancellationToken);
         return Path.GetDirectoryName(files.FirstOrDefault(file => Path.GetFileName(file) == "WiredTiger.lock"));
     }
 
@@ -26,7 +26,7 @@ internal sealed class MongoDbServer : IServerEngine
         CancellationToken cancellationToken
     )
     {
-        var files = (await server.Process.ListOpenFilesAsync(cancellationToken)).Files;
+        var files = await ListFilesAsync(server.Process, cancellationToken);
         var ofData = files.Where(file => IsJournal(file) || Path.GetExtension(file) == ".wt");
         var parts = server.Parts.ToDictionary();
         foreach (var file in ofData.DistinctBy(Path.GetDirectoryName))
@@ -61,6 +61,11 @@ internal sealed class MongoDbServer : IServerEngine
             "is copied with its journal; under constant writes, it may need volumes.pause",
             cancellationToken
         );
+
+    private static async Task<IEnumerable<string>> ListFilesAsync(
+        ServerProcess process,
+        CancellationToken cancellationToken
+    ) => (await process.ListOpenFilesAsync(cancellationToken)).Files.Where(file => !MongoDbEngine.IsTemporary(file));
 
     private static bool IsJournal(string file) =>
         Path.GetFileName(file).StartsWith("WiredTigerLog.", StringComparison.Ordinal);
