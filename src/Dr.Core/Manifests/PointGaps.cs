@@ -24,7 +24,8 @@ public static class PointGaps
         finding.Code.Split('.') is [var source, "restore-unfinished"] ? source : null;
 
     /// <summary>Whether a finding reports data that was captured in a state that never existed. The rest of its source is good.</summary>
-    public static bool IsInconsistency(Finding finding) => finding.Code.Split('.') is [_, "inconsistent"];
+    public static bool IsInconsistency(Finding finding) =>
+        finding.IsDegrading && finding.Code.Split('.') is [_, "inconsistent"];
 
     /// <summary>The source of which a finding reports an item whose first capture has not ended; null for other findings.</summary>
     public static string? PendingSource(Finding finding) =>

@@ -45,10 +45,11 @@ internal sealed class Convergence(SpaceReservation space, CancellationToken canc
         var busy = volumes.FindAll(volume => !volume.IsQuiet);
         _round.Clear();
         volumes.ForEach(volume => _round[volume] = new(volume.Name, [], false, false, TimeSpan.Zero, volume.Failure));
+        var instant = TimeSpan.Zero;
         switch (request.Kind)
         {
             case RoundKind.Converge:
-                Converge(busy);
+                instant = Converge(busy);
                 break;
             case RoundKind.Check:
                 ForEach(busy, Compare);
@@ -59,7 +60,7 @@ internal sealed class Convergence(SpaceReservation space, CancellationToken canc
                 break;
         }
 
-        return new RoundEnded([.. _round.Values]);
+        return new RoundEnded([.. _round.Values], instant);
     }
 
     public ChangesRead Read(ReadChanges request)
@@ -128,18 +129,20 @@ internal sealed class Convergence(SpaceReservation space, CancellationToken canc
     }
 
     // The instant is that of the measurement. The comparisons before and after it cover all other files.
-    private void Converge(List<TrackedVolume> volumes)
+    private TimeSpan Converge(List<TrackedVolume> volumes)
     {
         var started = Stopwatch.GetTimestamp();
         ForEach(volumes, Compare);
-        do
+        while (true)
         {
+            var instant = Stopwatch.GetElapsedTime(started);
             var measured = Measure([.. volumes.SelectMany(volume => volume.GrowingFiles())]);
-            if (ForEach(volumes, volume => Extend(volume, measured)) && ForEach(volumes, Compare))
+            var hasConverged = ForEach(volumes, volume => Extend(volume, measured)) && ForEach(volumes, Compare);
+            if (hasConverged || Stopwatch.GetElapsedTime(started) > s_round)
             {
-                return;
+                return instant;
             }
-        } while (Stopwatch.GetElapsedTime(started) < s_round);
+        }
     }
 
     private Differences Compare(TrackedVolume volume) => new VolumeComparison(volume, _watcher, _mapped, _limits).Run();

@@ -34,6 +34,7 @@ internal static partial class Libc
 
     public static readonly bool IsArm64 = RuntimeInformation.ProcessArchitecture == Architecture.Arm64;
     public static readonly int OnlyDirectory = IsArm64 ? 0x4000 : 0x10000;
+    public static readonly int Direct = IsArm64 ? 0x10000 : 0x4000;
     public static readonly int NoFollow = IsArm64 ? 0x8000 : 0x20000;
 
     public static int LastError => Marshal.GetLastPInvokeError();

@@ -30,7 +30,8 @@ public enum RoundKind
     Confirm,
 }
 
-public sealed record RoundEnded(IReadOnlyList<VolumeRound> Volumes) : NodeMessage;
+/// <param name="Instant">That of <see cref="RoundKind.Converge"/>, from the start of the round.</param>
+public sealed record RoundEnded(IReadOnlyList<VolumeRound> Volumes, TimeSpan Instant) : NodeMessage;
 
 /// <param name="Changed">Some of the paths that the last comparison has found changed, apart from files that only grow.</param>
 /// <param name="WasChanged">Whether any comparison of this round has found such a change.</param>

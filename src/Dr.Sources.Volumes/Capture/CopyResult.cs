@@ -60,6 +60,9 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
     /// <summary>The <see cref="VolumeSnapshot.Inconsistency"/> of the new snapshot, with its details and its remedy.</summary>
     public DrException? Inconsistency { get; init; }
 
+    /// <summary>Why a server was not copied by its own mechanism, if its files have converged instead. Otherwise null.</summary>
+    public DrException? Fallback { get; init; }
+
     /// <summary>How the command after the backup failed; null if it did not.</summary>
     public string? AfterFailure { get; init; }
 
@@ -163,6 +166,13 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
                     cause?.Message ?? inconsistency,
                     cause?.Hint ?? "run the backup again when it can be copied"
                 )
+            );
+        }
+
+        if (Fallback is not null)
+        {
+            yield return FirstLineUnsealed(
+                new(Severity.Notice, Codes.Volumes.Inconsistent, name, Fallback.Message, Fallback.Hint)
             );
         }
 

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Dr.Errors;
-using Dr.Node.Protocol;
 using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Moments;
 
@@ -23,6 +22,9 @@ internal sealed class MomentAttempt(
     private static readonly TimeSpan s_short = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_long = TimeSpan.FromSeconds(20);
 
+    // In addition, if the volumes converge on each node.
+    private static readonly TimeSpan s_extension = TimeSpan.FromSeconds(40);
+
     // After this time, no further long search begins.
     private static readonly TimeSpan s_total = TimeSpan.FromMinutes(3);
 
@@ -42,7 +44,8 @@ internal sealed class MomentAttempt(
     {
         foreach (var pass in passes)
         {
-            _results[new MomentVolume(pass.Name, (await nodes.OnAsync(pass.Fresh!.Node)).Node)] = pass;
+            var node = (await nodes.OnAsync(pass.Fresh!.Node)).Node;
+            _results[new MomentVolume(pass.Name, node, wasQuiet: !pass.Scan.HasChangedApartFrom(pass.Covered))] = pass;
         }
 
         var byNode = _results.Keys.GroupBy(search.NodeOf).ToList();
@@ -80,12 +83,7 @@ internal sealed class MomentAttempt(
         foreach (var volume in volumes)
         {
             var pass = _results[volume];
-            var isQuiet = !pass.Scan.HasChangedApartFrom(pass.Covered);
-            await volumes.Key.TrackAsync(
-                volume,
-                new TrackVolume(pass.Name, pass.SameVolume!, FileScan.OwnDirectories, isQuiet),
-                pass.Baseline!
-            );
+            await volumes.Key.TrackAsync(volume, pass.SameVolume!, pass.Baseline!);
             await volumes.Key.IgnoreAsync(volume, pass.Covered);
         }
     }
@@ -116,9 +114,19 @@ internal sealed class MomentAttempt(
     private async Task<DateTimeOffset?> FindUnpausedAsync()
     {
         var moment = await search.FindAsync(_sharing, servers, s_short);
-        var isWorthWaiting =
-            moment is null && !HasAlternative(Busiest()) && Stopwatch.GetElapsedTime(_started) < s_total;
-        return isWorthWaiting ? await search.FindAsync(_sharing, servers, s_long) : moment;
+        if (moment is not null || HasAlternative(Busiest()) || Stopwatch.GetElapsedTime(_started) > s_total)
+        {
+            return moment;
+        }
+
+        moment = await search.FindAsync(_sharing, servers, s_long);
+        if (moment is not null || !search.WasClose)
+        {
+            return moment;
+        }
+
+        return await search.FindAsync(_sharing, servers, s_extension)
+            ?? await search.FindAfterAsync(_sharing, servers, s_long);
     }
 
     // A volume that takes long to compare also makes the others change in each round.

@@ -29,6 +29,8 @@ internal static class VolumeConsistency
         return result with
         {
             Inconsistency = problem,
+            Fallback =
+                problem is null && result.Wanted is { CopiesDatabases: true, Pause: null } ? FallbackOf(running) : null,
             Fresh = fresh with
             {
                 CapturedAt = databases
@@ -128,6 +130,14 @@ internal static class VolumeConsistency
                 result.PauseFailure ?? failure ?? result.MomentFailure
             );
     }
+
+    private static SourceUnavailableException? FallbackOf(List<DatabaseCopy> running) =>
+        running.Find(copy =>
+            copy is { Database: { Consistency: Consistency.Converged, PartOf: null }, Failure: not null }
+        )
+            is { Failure: { } why } first
+            ? new($"{first.Database} is consistent only because its files came to rest: {why.Message}", why.Hint)
+            : null;
 
     // An incomplete snapshot has a warning already.
     private static SourceUnavailableException? OfOtherFiles(CopyResult result, Consistency files)

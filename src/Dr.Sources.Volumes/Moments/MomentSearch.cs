@@ -25,6 +25,9 @@ internal sealed class MomentSearch(TimeProvider clock, CancellationToken cancell
 
     public ServerMarks Marks => new(_marks, _failures);
 
+    /// <summary>Whether each node has converged in a round of the last search, so that only the time between the rounds was too long.</summary>
+    public bool WasClose { get; private set; }
+
     public NodeTracker NodeOf(MomentVolume volume) =>
         _nodes.GetOrAdd(volume.Node.Host.Name, _ => new(volume.Node, cancellationToken));
 
@@ -39,6 +42,25 @@ internal sealed class MomentSearch(TimeProvider clock, CancellationToken cancell
             limit,
             async isLate =>
                 await TryAsync(volumes, servers, isLate) is { } moment && await ConfirmAsync(volumes) ? moment : null
+        );
+
+    /// <summary>The servers are marked just before each round, so that the files need not rest while they answer.</summary>
+    /// <inheritdoc cref="FindAsync"/>
+    public Task<DateTimeOffset?> FindAfterAsync(
+        List<MomentVolume> volumes,
+        IReadOnlyList<IServerCopy> servers,
+        TimeSpan limit
+    ) =>
+        RepeatAsync(
+            volumes,
+            limit,
+            async _ =>
+            {
+                await MarkAsync(servers);
+                return await TryAsync(volumes, [], allowsGrowth: true) is { } moment && await ConfirmAsync(volumes)
+                    ? moment
+                    : null;
+            }
         );
 
     /// <summary>For frozen pods, which must not wait for <see cref="ConfirmAsync"/>.</summary>
@@ -74,6 +96,7 @@ internal sealed class MomentSearch(TimeProvider clock, CancellationToken cancell
     )
     {
         volumes.ForEach(volume => volume.BeginSearch());
+        WasClose = false;
         var started = Stopwatch.GetTimestamp();
         for (var attempt = 1; attempt <= MinAttempts || Stopwatch.GetElapsedTime(started) < limit; attempt++)
         {
@@ -99,16 +122,17 @@ internal sealed class MomentSearch(TimeProvider clock, CancellationToken cancell
     )
     {
         var startedAt = clock.GetUtcNow();
-        if (await RunAsync(RoundKind.Converge, volumes) is null)
+        if (await RunAsync(RoundKind.Converge, volumes) is not { } converged)
         {
             return null;
         }
 
+        WasClose = true;
         var moment = await MarkAsync(servers);
-        if (!servers.Any(_marks.ContainsKey) && volumes.GroupBy(NodeOf).Count() == 1)
+        if (!servers.Any(_marks.ContainsKey) && converged is [var only])
         {
             // One node has found its instant by itself.
-            return startedAt;
+            return startedAt + only.Instant;
         }
 
         if (await RunAsync(RoundKind.Check, volumes) is not { } rounds)
@@ -116,25 +140,27 @@ internal sealed class MomentSearch(TimeProvider clock, CancellationToken cancell
             return null;
         }
 
-        return !rounds.Exists(round => round.HasGrown) || (allowsGrowth && await ExtendAsync(volumes)) ? moment : null;
+        return !Any(rounds, round => round.HasGrown) || (allowsGrowth && await ExtendAsync(volumes)) ? moment : null;
     }
 
     // The logs then have all that the servers had at their marks.
     private async Task<bool> ExtendAsync(List<MomentVolume> volumes) =>
         await RunAsync(RoundKind.Converge, volumes) is { } rounds
-        && !rounds.Exists(round => round.WasChanged)
+        && !Any(rounds, round => round.WasChanged)
         && await RunAsync(RoundKind.Check, volumes) is not null;
 
-    /// <returns>Null if a volume has changed or failed.</returns>
-    private async Task<List<VolumeRound>?> RunAsync(RoundKind kind, List<MomentVolume> volumes)
+    /// <returns>The reply of each node; null if a volume has changed or failed.</returns>
+    private async Task<RoundEnded[]?> RunAsync(RoundKind kind, List<MomentVolume> volumes)
     {
-        var byNode = await Task.WhenAll(volumes.GroupBy(NodeOf).Select(same => same.Key.RunAsync(kind, [.. same])));
-        var rounds = byNode.SelectMany(ofNode => ofNode).ToList();
-        return
-            volumes.TrueForAll(volume => volume.Failure is null) && rounds.TrueForAll(round => round.Changed.Count == 0)
-            ? rounds
-            : null;
+        var byNode = volumes.Where(volume => kind == RoundKind.Confirm || !volume.IsQuiet).GroupBy(NodeOf);
+        var rounds = await Task.WhenAll(byNode.Select(same => same.Key.RunAsync(kind, [.. same])));
+        return volumes.Exists(volume => volume.Failure is not null) || Any(rounds, round => round.Changed.Count > 0)
+            ? null
+            : rounds;
     }
+
+    private static bool Any(RoundEnded[] rounds, Func<VolumeRound, bool> condition) =>
+        rounds.Any(ofNode => ofNode.Volumes.Any(condition));
 
     private async Task MarkAsync(IServerCopy server, DateTimeOffset now)
     {

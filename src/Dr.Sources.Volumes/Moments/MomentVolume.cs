@@ -5,7 +5,7 @@ using Dr.Sources.Volumes.Databases;
 namespace Dr.Sources.Volumes.Moments;
 
 /// <summary>A volume whose changes a node sets aside, and what its rounds have shown.</summary>
-internal sealed class MomentVolume(string name, SessionHost node)
+internal sealed class MomentVolume(string name, SessionHost node, bool wasQuiet)
 {
     private const int MaxPaths = 10_000;
 
@@ -17,6 +17,9 @@ internal sealed class MomentVolume(string name, SessionHost node)
 
     /// <summary>Whether it differs from its first pass.</summary>
     public bool WasChanged { get; private set; }
+
+    /// <inheritdoc cref="TrackVolume.IsQuiet"/>
+    public bool IsQuiet => wasQuiet && !WasChanged;
 
     /// <summary>Why its changes cannot be set aside; otherwise null.</summary>
     public DrException? Failure { get; set; }

@@ -21,12 +21,12 @@ internal sealed class NodeTracker(SessionHost node, CancellationToken cancellati
     private SnapshotDirectory? _copies;
     private DrException? _ended;
 
-    public Task TrackAsync(MomentVolume volume, TrackVolume request, byte[] baseline) =>
+    public Task TrackAsync(MomentVolume volume, OpenVolume directory, byte[] baseline) =>
         TryAsync(
             [volume],
             async () =>
             {
-                await RequestAsync(request);
+                await RequestAsync(new TrackVolume(volume.Name, directory, FileScan.OwnDirectories, volume.IsQuiet));
                 foreach (var part in baseline.Chunk(BaselinePartSize))
                 {
                     await RequestAsync(new AddBaseline(volume.Name, part));
@@ -37,17 +37,17 @@ internal sealed class NodeTracker(SessionHost node, CancellationToken cancellati
     public Task IgnoreAsync(MomentVolume volume, IEnumerable<string> prefixes) =>
         TryAsync([volume], () => RequestAsync(new IgnorePaths(volume.Name, [.. prefixes.Select(TreeName.KeyOf)])));
 
-    public async Task<IReadOnlyList<VolumeRound>> RunAsync(RoundKind kind, List<MomentVolume> volumes)
+    public async Task<RoundEnded> RunAsync(RoundKind kind, List<MomentVolume> volumes)
     {
-        IReadOnlyList<VolumeRound> rounds = [];
+        var ended = new RoundEnded([], TimeSpan.Zero);
         var request = new RunRound(kind, volumes.ConvertAll(volume => volume.Name));
-        await TryAsync(volumes, async () => rounds = (await RequestAsync(request)).Volumes);
-        foreach (var round in rounds)
+        await TryAsync(volumes, async () => ended = await RequestAsync(request));
+        foreach (var round in ended.Volumes)
         {
             volumes.First(volume => volume.Name == round.Volume).Record(round);
         }
 
-        return rounds;
+        return ended;
     }
 
     /// <inheritdoc cref="EndTracking"/>

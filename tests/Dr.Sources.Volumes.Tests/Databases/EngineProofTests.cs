@@ -71,6 +71,7 @@ public sealed class EngineProofTests(SharedApiServer servers) : IAsyncLifetime
         await using var server = await StartPostgresAsync(_lab, ["data"]);
         await LoadPostgresAsync(server);
         await server.RunAsync($"{Psql} \"ALTER ROLE owner PASSWORD 'unknown to Dr'\"");
+        await StartRestlessAsync(server, "pg/restless");
         await _lab.RunAsync(3, "dr-service backup production");
 
         var proof = await _lab.ProveAsync(3);

@@ -76,6 +76,7 @@ public sealed class FullClaimTests(SharedApiServer servers) : IAsyncLifetime
 
         await _nodeDisk.LeaveFreeAsync((long)(1.5 * size));
         Assert.Contains(warning, VolumeFixture.Codes((await _lab.RunAsync(3, "dr-service check --json")).Json));
+        await StartRestlessAsync(server, "db/restless");
         var backup = await _lab.RunAsync(3, "dr-service backup production --json");
         Assert.Contains(warning, VolumeFixture.Codes(backup.Json));
         Assert.Equal(["data changed", "MySQL db changed"], await ConsistencyAsync(_lab));

@@ -140,6 +140,7 @@ public sealed class PostgreSqlTests(SharedApiServer servers) : IAsyncLifetime
         await LoadPostgresAsync(server);
         var good = await _lab.BackUpAsync();
         await server.RunAsync($"{Psql} \"ALTER USER owner PASSWORD 'other'\"");
+        await StartRestlessAsync(server, "pg/restless");
         string[] warning = [$"volumes.inconsistent {_lab.Space}/data"];
 
         Assert.Contains(warning[0], VolumeFixture.Codes((await _lab.RunAsync(3, "dr-service check --json")).Json));
@@ -180,9 +181,10 @@ public sealed class PostgreSqlTests(SharedApiServer servers) : IAsyncLifetime
             $"""while :; do {Psql} "SELECT pg_logical_emit_message(false, 'x', repeat('x', 2000000)) FROM pg_replication_slots"; sleep 0.1; done"""
         );
 
-        var backup = await _lab.RunAsync(3, "dr-service backup production --json");
+        var backup = await _lab.RunAsync(0, "dr-service backup production --json");
 
         Assert.Contains("needs more space", backup.Out, StringComparison.Ordinal);
+        (await _lab.ProveAsync(0)).AssertDatabases("data:/pg compared");
         Assert.Equal("0", await server.RunAsync($"{Psql} 'SELECT count(*) FROM pg_replication_slots'"));
         Assert.DoesNotContain("No space left", await server.LogAsync(), StringComparison.Ordinal);
     }

@@ -127,6 +127,30 @@ public sealed class ConvergenceTests(SharedApiServer servers) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task PostgreSQL_comes_first_if_the_files_never_rest_while_it_answers()
+    {
+        await _lab.AddAsync("files");
+        await using var server = await StartPostgresAsync(_lab, ["data", "files"]);
+        // Each query for the position changes a file.
+        await server.RunAsync(
+            """
+            psql -v ON_ERROR_STOP=1 <<'SQL'
+            ALTER FUNCTION pg_current_wal_insert_lsn RENAME TO real_position;
+            CREATE FUNCTION pg_catalog.pg_current_wal_insert_lsn() RETURNS pg_lsn LANGUAGE sql
+              AS $$ COPY (SELECT 1) TO PROGRAM 'cat >/srv/files/new; rm /srv/files/new'; SELECT real_position() $$;
+            SQL
+            """
+        );
+
+        await _lab.BackUpAsync();
+
+        var snapshots = await SnapshotsAsync(_lab);
+        Assert.True(
+            (DateTimeOffset?)snapshots[0]!["databases"]![0]!["copiedAt"] < (DateTimeOffset?)snapshots[1]!["moment"]
+        );
+    }
+
+    [Fact]
     public async Task A_volume_that_never_converges_is_one_warning_which_can_be_acknowledged_and_costs_no_other()
     {
         await _lab.AddAsync("other");
