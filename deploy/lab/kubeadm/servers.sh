@@ -1,10 +1,11 @@
 # shellcheck shell=bash
-# Sourced by the kubeadm lab. Images of database servers, from Debian's and conda-forge's packages.
+# Sourced by the kubeadm lab. Images of database servers and Gitea, from Debian's and conda-forge's packages.
 # They are large, so a machine gets one only on request.
 
 # Each image has one account that no machine knows, as an image from a registry has.
 SERVER_UID=5432
 MYSQL_VERSION=8.4.2
+GITEA_VERSION=1.25.5
 
 # make_server_root ROOT SUITE
 make_server_root() {
@@ -28,6 +29,10 @@ add_unpackaged_files() {
       "$DR_ROOT/eng/mysql.sh" "$MYSQL_VERSION"
       cp -R "$DR_CACHE/mysql/$MYSQL_VERSION" "$1/opt/mysql"
       chmod -R a+rX "$1/opt/mysql"
+      ;;
+    gitea)
+      fetch_conda Gitea "$1.conda" "gitea=$GITEA_VERSION" --no-deps
+      install -m 755 "$1.conda/bin/gitea" "$1/usr/local/bin/"
       ;;
   esac
 }
@@ -73,7 +78,8 @@ load_image() {
     mariadb) contents=(bookworm mysql mariadb-server mariadb-backup) ;;
     mariadb-11) contents=(trixie mysql mariadb-server mariadb-backup) ;;
     mysql) contents=(bookworm mysql) ;;
-    *) fail "'$name' is not a valid image of the lab" "use postgres, postgis, pgvector, mariadb, mariadb-11 or mysql" ;;
+    gitea) contents=(bookworm git git) ;;
+    *) fail "'$name' is not a valid image of the lab" "use postgres, postgis, pgvector, mariadb, mariadb-11, mysql or gitea" ;;
   esac
   file="$DR_CACHE/lab/$name-$({ echo "$BASE_ROOT" && cat "$HERE"/{servers,build}.sh; } | sha256sum | cut -c1-12).tar"
   locked lab make_server_image "$file" "$name" "${contents[@]}"
