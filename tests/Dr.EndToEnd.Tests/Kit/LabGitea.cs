@@ -1,0 +1,78 @@
+using Dr.Testing.Servers;
+
+namespace Dr.EndToEnd.Tests.Kit;
+
+/// <summary>The Helm release of <c>deploy/lab/kubeadm/gitea</c>, with Gitea on machine 1 and PostgreSQL on machine 2, and its client.</summary>
+internal sealed class LabGitea(KubeadmSite site)
+{
+    /// <summary>The name of the release and of its namespace.</summary>
+    public const string Name = "gitea";
+
+    private const string Deployment = "deployment/gitea";
+    private const string Database = "statefulset/postgres";
+    private const string CreateUser =
+        "gitea admin user create --admin --username lab --password lab-gitea-password --email lab@lab.invalid";
+
+    private static readonly string s_source = Path.Combine(Path.GetDirectoryName(Lab.KubeadmScript)!, "gitea");
+    private static readonly string s_url = $"http://{KubeadmSite.Addresses(1)}:30300";
+
+    public static string Chart => Path.Combine(s_source, "chart");
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    private string ClientFolder => site.File("gitea-client");
+
+    /// <summary>Adds machine 2 to the cluster of machine 1, and installs the release.</summary>
+    public async Task InstallAsync()
+    {
+        await site.LabAsync("up", "2");
+        await site.LabAsync("join", "2");
+        await Task.WhenAll(site.LabAsync("load-image", "gitea", "1"), site.LabAsync("load-image", "postgres", "2"));
+        await site.HelmAsync("install", Name, Chart, "-n", Name, "--create-namespace");
+        await WaitUntilServingAsync();
+        await site.KubectlAsync("-n", Name, "exec", Deployment, "--", "sh", "-c", CreateUser);
+        Directory.CreateDirectory(ClientFolder);
+        (await Client("setup").RunAsync(Cancellation)).AssertExitCode(0);
+    }
+
+    /// <summary>Runs the writer during <paramref name="action"/>, and asserts that Gitea acknowledged every operation.</summary>
+    /// <returns>The operations per second.</returns>
+    public async Task<double> WriteDuringAsync(Func<Task> action)
+    {
+        using var writer = RunningProgram.Start(Client("write"));
+        await action();
+        await File.WriteAllTextAsync(Path.Combine(ClientFolder, "stop"), "", Cancellation);
+        return (double)(await writer.EndAsync(Cancellation)).AssertExitCode(0).Json["perSecond"]!;
+    }
+
+    /// <summary>Scales both workloads to zero, and waits until their pods are gone.</summary>
+    public async Task StopAsync()
+    {
+        await site.KubectlAsync("-n", Name, "scale", Deployment, Database, "--replicas=0");
+        await site.KubectlAsync("-n", Name, "wait", "--for=delete", "pods", "--all", "--timeout=5m");
+    }
+
+    /// <summary>Clones every repository, downloads every attachment, and compares them with the writer's journal.</summary>
+    public async Task AssertHasStateOfAsync(DateTimeOffset moment)
+    {
+        await WaitUntilServingAsync();
+        var check = (await Client("check", $"{moment:O}").RunAsync(Cancellation)).AssertExitCode(0);
+        TestContext.Current.TestOutputHelper?.WriteLine($"Gitea at {moment:O}: {check.Output.Trim()}");
+    }
+
+    public async Task PrintLogsAsync()
+    {
+        await site.PrintLogAsync(Name, Deployment);
+        await site.PrintLogAsync(Name, Database);
+    }
+
+    private Task<string> WaitUntilServingAsync() =>
+        site.EventuallyAsync("exec", "curl", "-fsS", "--max-time", "3", $"{s_url}/api/healthz");
+
+    private ProgramCall Client(params string[] arguments) =>
+        new(Path.Combine(s_source, "client.py"), ClientFolder, [s_url, .. arguments])
+        {
+            Prefix = [Lab.KubeadmScript, "exec"],
+            Environment = new Dictionary<string, string> { ["DR_LAB"] = site.Environment["DR_LAB"] },
+        };
+}
