@@ -1,14 +1,7 @@
 using System.Collections.Concurrent;
-using Dr.Errors;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Sources;
 using Dr.Runs;
-using Dr.Sources.Volumes.Cluster;
-using Dr.Sources.Volumes.Databases;
-using Dr.Sources.Volumes.Editing;
-using Dr.Sources.Volumes.Format;
-using Dr.Sources.Volumes.Gateway;
-using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Capture;
 

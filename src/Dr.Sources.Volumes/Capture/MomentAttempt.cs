@@ -7,7 +7,7 @@ namespace Dr.Sources.Volumes.Capture;
 
 /// <summary>
 /// One attempt of a <see cref="NamespaceMoment"/>. If a volume prevents the moment, its pods are paused, or its busy databases are copied
-/// first. If neither helps, the others go on without it.
+/// first. If neither helps, the others continue without it.
 /// </summary>
 internal sealed class MomentAttempt(
     NodeCopies nodes,
