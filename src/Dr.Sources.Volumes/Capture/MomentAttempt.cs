@@ -94,46 +94,54 @@ internal sealed class MomentAttempt(
         while (true)
         {
             var pauseFailures = _pause.Failures.Count;
-            if (
-                (_pause.Volumes.Count > 0 ? await _pause.FindAsync(_sharing, servers) : await FindUnpausedAsync()) is
-                { } moment
-            )
+            // No pod is frozen while another volume would prevent the moment anyway.
+            var searched = _sharing.FindAll(volume =>
+                !_pause.Volumes.Contains(volume) && !_pause.IsFrozen(volume.Name)
+            );
+            var moment = await FindUnpausedAsync(searched);
+            if (moment is not null && _pause.Volumes.Count > 0)
             {
-                return moment;
+                searched = _sharing;
+                moment = await _pause.FindAsync(searched, servers);
+            }
+
+            if (moment is not null)
+            {
+                return moment.Value;
             }
 
             var failed = _sharing.FindAll(volume => volume.Failure is not null);
             failed.ForEach(GiveUp);
             if (failed.Count == 0 && _pause.Failures.Count == pauseFailures)
             {
-                await RemedyAsync(Busiest());
+                await RemedyAsync(Busiest(searched));
             }
         }
     }
 
-    private async Task<DateTimeOffset?> FindUnpausedAsync()
+    private async Task<DateTimeOffset?> FindUnpausedAsync(List<MomentVolume> volumes)
     {
-        var moment = await search.FindAsync(_sharing, servers, s_short);
-        if (moment is not null || HasAlternative(Busiest()) || Stopwatch.GetElapsedTime(_started) > s_total)
+        var moment = await search.FindAsync(volumes, servers, s_short);
+        if (moment is not null || HasAlternative(Busiest(volumes)) || Stopwatch.GetElapsedTime(_started) > s_total)
         {
             return moment;
         }
 
-        moment = await search.FindAsync(_sharing, servers, s_long);
+        moment = await search.FindAsync(volumes, servers, s_long);
         if (moment is not null || !search.WasClose)
         {
             return moment;
         }
 
-        return await search.FindAsync(_sharing, servers, s_extension)
-            ?? await search.FindAfterAsync(_sharing, servers, s_long);
+        return await search.FindAsync(volumes, servers, s_extension)
+            ?? await search.FindAfterAsync(volumes, servers, s_long);
     }
 
     // A volume that takes long to compare also makes the others change in each round.
-    private MomentVolume Busiest()
+    private MomentVolume Busiest(List<MomentVolume> volumes)
     {
-        var most = _sharing.Max(volume => volume.SpoiledRounds);
-        return _sharing
+        var most = volumes.Max(volume => volume.SpoiledRounds);
+        return volumes
             .Where(volume => volume.SpoiledRounds >= most * 0.75)
             .OrderByDescending(HasAlternative)
             .ThenByDescending(volume => volume.Elapsed)
@@ -215,7 +223,7 @@ internal sealed class MomentAttempt(
     private async Task<CopyResult> StoreAsync(MomentVolume volume)
     {
         var result = _results[volume];
-        var isPassConsistent = !result.Scan.HasChangedApartFrom(result.Covered);
+        var isPassConsistent = result.FileCopies.Count == 0 && !result.Scan.HasChangedApartFrom(result.Covered);
         if (volume.Failure is null && isPassConsistent && !(volume.WasChanged && result.IsConverged))
         {
             return result;

@@ -51,7 +51,7 @@ internal sealed class PausedSearch(NodeCopies nodes, MomentSearch search, Cancel
     {
         try
         {
-            var frozen = await FindFrozenAsync(servers);
+            var frozen = servers.Where(server => server.Server.Volumes.Any(IsFrozen)).ToList();
             for (var pause = 1; pause <= MaxPauses && volumes.TrueForAll(volume => volume.Failure is null); pause++)
             {
                 await search.CatchUpAsync(volumes);
@@ -83,20 +83,9 @@ internal sealed class PausedSearch(NodeCopies nodes, MomentSearch search, Cancel
         }
     }
 
-    private async Task<List<IServerCopy>> FindFrozenAsync(IReadOnlyList<IServerCopy> servers)
-    {
-        var pods = _paused.Values.SelectMany(paused => paused.Pods).Select(pod => pod.Uid).ToHashSet();
-        var frozen = new List<IServerCopy>();
-        foreach (var server in servers)
-        {
-            if ((await nodes.ReadPodsAsync(server.Server.Volumes)).Exists(pod => pods.Contains(pod.Uid)))
-            {
-                frozen.Add(server);
-            }
-        }
-
-        return frozen;
-    }
+    /// <summary>Whether one of the pods that it freezes uses a volume.</summary>
+    public bool IsFrozen(string volume) =>
+        _paused.Values.Any(paused => paused.Pods.Exists(pod => pod.Claims.Contains(volume)));
 
     private async Task<DateTimeOffset?> WhileFrozenAsync(Func<Task<DateTimeOffset?>> findAsync)
     {

@@ -147,8 +147,12 @@ internal static class VolumeConsistency
             return Problem(result, "its files are not of one moment", result.MomentFailure);
         }
 
-        return result is { MomentFailure: not null, Wanted.SharesMoment: true }
-            ? Problem(result, "its files are not of the same moment as the rest of its namespace", result.MomentFailure)
+        return result.MomentFailure is not null && (result.Wanted.SharesMoment || result.FileCopies.Count > 0)
+            ? Problem(
+                result,
+                "its files are not of the same moment as the rest of its application",
+                result.MomentFailure
+            )
             : null;
     }
 

@@ -14,6 +14,9 @@ internal static class Applications
 
     public const string MySqlClient = "MYSQL_PWD=$MYSQL_ROOT_PASSWORD /opt/mysql/bin/mysql -uroot -S /tmp/socket -NB";
 
+    /// <summary>Makes an SQLite database too large to be read between two of its transactions.</summary>
+    public const string Large = "CREATE TABLE filler AS SELECT zeroblob(100000000)";
+
     private const string Transfer = """
         SET @from = 1 + FLOOR(RAND() * 50000), @to = 1 + FLOOR(RAND() * 50000); START TRANSACTION;
         UPDATE shop.account SET balance = balance - 7 WHERE id = @from; UPDATE shop.account SET balance = balance + 7 WHERE id = @to; COMMIT;

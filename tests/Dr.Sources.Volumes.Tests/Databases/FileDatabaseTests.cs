@@ -8,9 +8,6 @@ namespace Dr.Sources.Volumes.Tests.Databases;
 [Slow]
 public sealed class FileDatabaseTests(SharedApiServer servers) : IAsyncLifetime
 {
-    // Such a database cannot be read between two of its transactions.
-    private const string Large = "CREATE TABLE filler AS SELECT zeroblob(100000000)";
-
     private VolumeFixture _lab = null!;
     private Workload _app = null!;
 

@@ -99,7 +99,7 @@ public sealed class LostBackupTests(SharedApiServer servers) : IAsyncLifetime
     public async Task SQLite_is_left_without_a_lock_or_a_temporary_file()
     {
         await using var app = await StartIdleAsync(_lab);
-        await LoadSqliteAsync(app, "app.db", "PRAGMA journal_mode=DELETE");
+        await LoadSqliteAsync(app, "app.db", $"{Large}; PRAGMA journal_mode=DELETE");
 
         await InterruptAsync(UntilAsync("until ls node/.dr-copy-*/0; do sleep 0.01; done"), Signals.Kill);
 
@@ -114,19 +114,18 @@ public sealed class LostBackupTests(SharedApiServer servers) : IAsyncLifetime
         await using var app = await StartIdleAsync(_lab);
         await _lab.UseAsync("data");
         await app.JoinAsync();
-        await app.SpawnAsync(
-            "while :; do head -c 20M /dev/urandom >/srv/data/new; mv /srv/data/new /srv/data/noise; done"
-        );
-        await app.UntilAsync("test -e /srv/data/noise");
+        // The pause lasts until this file is read.
+        await app.RunAsync("truncate -s 2G /srv/data/counter");
+        await StartRestlessAsync(app, "counter");
         _lab.Configure("pause: [{claim: data, timeout: 1h}]");
         var frozen =
             $"grep -qxE 'FROZEN|1' $(find /sys/fs/cgroup -path '*{await app.IdAsync()}*' -name freezer.state -o -path '*{await app.IdAsync()}*' -name cgroup.freeze)";
 
-        await InterruptAsync(UntilAsync(frozen), Signals.Kill);
+        await InterruptAsync(UntilAsync($"until {frozen}; do sleep 0.01; done"), Signals.Kill);
 
         await UntilAsync($"! {frozen}");
-        await app.RunAsync("rm /srv/data/noise");
-        await app.UntilAsync("test -e /srv/data/noise");
+        await app.RunAsync("truncate -s 0 /srv/data/counter");
+        await app.UntilAsync("test -s /srv/data/counter");
     }
 
     public async ValueTask DisposeAsync()
