@@ -17,17 +17,13 @@ internal sealed class NamespaceMoment(
     {
         var passes = firstPasses.ToDictionary(pass => pass.Name);
         var result = await AttemptAsync(passes, cancellationToken);
-        // After a long pass, the changes may be too many, or the pod may have been replaced. A server's files cannot be read again now.
         var isRepeated = false;
-        foreach (
-            var name in result.Failed.Where(name => passes[name] is { Wanted.Excluded: [], IsAcknowledged: false })
-        )
+        foreach (var first in result.Failed.Select(name => passes[name]).Where(pass => !pass.IsAcknowledged))
         {
-            if (await RepeatPassAsync(passes[name], cancellationToken) is { } repeated)
-            {
-                passes[name] = repeated;
-                isRepeated = true;
-            }
+            // After a long pass, the changes may be too many, or the pod may have been replaced. Its databases may also be too large.
+            var second = await RepeatPassAsync(first, cancellationToken) ?? first;
+            passes[first.Name] = await CopyChangedDatabasesAsync(second, cancellationToken);
+            isRepeated |= passes[first.Name].Fresh != first.Fresh;
         }
 
         result = isRepeated ? await AttemptAsync(passes, cancellationToken) : result;
@@ -75,6 +71,12 @@ internal sealed class NamespaceMoment(
     /// <returns>Null if the first pass is the better one.</returns>
     private async Task<CopyResult?> RepeatPassAsync(CopyResult first, CancellationToken cancellationToken)
     {
+        // The files of a server cannot be read again after its backup mode has ended.
+        if (first.Wanted.Excluded is not [])
+        {
+            return null;
+        }
+
         var parent = await ForgetChangeTimesAsync(first, cancellationToken);
         var second = await nodes.CopyAsync(first.Wanted with { FirstPass = parent.Fresh });
         var isSameVolume = second.Mount is not null || second.SameVolume == first.SameVolume;
@@ -84,14 +86,20 @@ internal sealed class NamespaceMoment(
     /// <summary>Where the files are of no single moment, the databases among them can still be.</summary>
     private async Task<CopyResult> CompleteAsync(CopyResult result, CancellationToken cancellationToken)
     {
-        var owned = result.Wanted.Owned;
+        var copied = await CopyChangedDatabasesAsync(result, cancellationToken);
+        return copied.IsConverged || copied.Wanted.Owned.Count > 0
+            ? copied
+            : await ForgetChangeTimesAsync(copied, cancellationToken);
+    }
+
+    private Task<CopyResult> CopyChangedDatabasesAsync(CopyResult result, CancellationToken cancellationToken)
+    {
         var torn = result.Scan.Databases.Where(found =>
             result.AllowsFileCopy(found)
             && result.Scan.HasChanged(found.Engine, found.Path)
-            && (!result.IsConverged || FileScan.HasPrefix(found.Path, owned))
+            && (!result.IsConverged || FileScan.HasPrefix(found.Path, result.Wanted.Owned))
         );
-        var copied = await BusyFileCopy.RunAsync(nodes, result, torn, cancellationToken);
-        return copied.IsConverged || owned.Count > 0 ? copied : await ForgetChangeTimesAsync(copied, cancellationToken);
+        return BusyFileCopy.RunAsync(nodes, result, torn, cancellationToken);
     }
 
     private async Task<CopyResult> ForgetChangeTimesAsync(CopyResult result, CancellationToken cancellationToken)

@@ -1,4 +1,5 @@
 using Dr.Errors;
+using Dr.Infrastructure.Hosts;
 using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Format;
 
@@ -156,11 +157,17 @@ internal static class VolumeConsistency
             : null;
     }
 
-    private static SourceUnavailableException Problem(CopyResult result, string what, DrException? why) =>
-        new(
-            why is null ? what : $"{what}: {why.Message}",
-            $"{why?.Hint ?? "find the process that writes to the volume, or use a hook"}; to accept such backups, add {Setting("acknowledgeInconsistent", result.Wanted)}"
-        );
+    private static SourceUnavailableException Problem(CopyResult result, string what, DrException? why)
+    {
+        var accept = $"to accept such backups, add {Setting("acknowledgeInconsistent", result.Wanted)}";
+        var hint = why switch
+        {
+            null => $"find the process that writes to the volume, or use a hook; {accept}",
+            HostException => "check that its node can be reached, then run the backup again",
+            _ => $"{why.Hint}; {accept}",
+        };
+        return new(why is null ? what : $"{what}: {why.Message}", hint);
+    }
 
     /// <param name="Failure">Of its own mechanism.</param>
     private sealed record DatabaseCopy(SnapshotDatabase Database, DrException? Failure, bool LacksData = false);

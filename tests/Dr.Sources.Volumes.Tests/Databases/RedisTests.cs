@@ -55,6 +55,22 @@ public sealed class RedisTests(SharedApiServer servers) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_save_does_not_hide_that_the_volume_has_lost_its_files()
+    {
+        await using var server = await StartInstalledAsync(_lab, Valkey, "exec valkey-server");
+        await server.UntilAsync("valkey-cli PING");
+        await _lab.BackUpAsync();
+        (await _lab.ProveAsync(0)).AssertDatabases("data:/ empty");
+        await FillAsync(server);
+        await _lab.BackUpAsync();
+        await server.RunAsync("valkey-cli FLUSHDB; rm /srv/data/*");
+
+        var backup = await _lab.RunAsync(3, "dr-service backup production --json");
+
+        Assert.Equal([$"volumes.abnormal {_lab.Space}/data"], VolumeFixture.Codes(backup.Json));
+    }
+
+    [Fact]
     public async Task A_save_that_began_before_the_backup_does_not_count_and_a_drained_server_is_not_damaged()
     {
         await using var server = await StartInstalledAsync(_lab, OldRedis, "exec redis-server --dbfilename queue");

@@ -77,6 +77,21 @@ public sealed class ConvergenceTests(SharedApiServer servers) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_busy_SQLite_that_is_too_large_for_the_rounds_comes_first()
+    {
+        await using var disk = await LoopDisk.MountAsync(_lab, "node", "100M");
+        await _lab.BackUpAsync();
+        await disk.LeaveFreeAsync(60 << 20);
+        await using var app = await StartIdleAsync(_lab);
+        await LoadSqliteAsync(app, "app.db", "PRAGMA journal_mode=DELETE");
+
+        await _lab.BackUpAsync();
+
+        var snapshot = (await SnapshotsAsync(_lab))[0]!;
+        Assert.True((DateTimeOffset?)snapshot["databases"]![0]!["copiedAt"] < (DateTimeOffset?)snapshot["moment"]);
+    }
+
+    [Fact]
     public async Task A_write_through_a_mapping_reaches_the_next_backup()
     {
         const string Script = """

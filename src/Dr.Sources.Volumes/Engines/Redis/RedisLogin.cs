@@ -77,7 +77,7 @@ internal sealed class RedisLogin(DatabaseServer server, RedisClient client, Redi
     public async Task<IServerCopy?> StartAsync(SessionHost node, CancellationToken cancellationToken)
     {
         var persistence = new RedisPersistence(server, client, node);
-        if (NeedsDump)
+        if (NeedsDump && !await IsUnusedAsync(cancellationToken))
         {
             await persistence.SaveAsync(cancellationToken);
             return new SavedDump(server);
@@ -103,6 +103,18 @@ internal sealed class RedisLogin(DatabaseServer server, RedisClient client, Redi
         }
 
         return null;
+    }
+
+    // An empty dump would hide that the volume has lost its files.
+    private async Task<bool> IsUnusedAsync(CancellationToken cancellationToken)
+    {
+        if (info.HasKeys || info.IsLoading || info.Number("number_of_libraries") > 0)
+        {
+            return false;
+        }
+
+        var name = DataSettings.GetValueOrDefault("dbfilename", "dump.rdb");
+        return await server.Process.ReadFileAsync(Path.Join(server.Data.Seen, name), 1, cancellationToken) is [];
     }
 
     private static bool HasSavePoints(string? setting, RedisStartup startup)
