@@ -255,7 +255,8 @@ public sealed class RedisTests(SharedApiServer servers) : IAsyncLifetime
     [Fact]
     public async Task Data_of_a_module_is_checked_with_the_module_of_its_image()
     {
-        await _lab.ShellAsync($"gcc -std=c17 -shared -fPIC -o data/shop.so -x c - <<'END'\n{Module}\nEND");
+        _lab.Programs.Write("shop.c", Module);
+        await _lab.ShellAsync("gcc -std=c17 -shared -fPIC -o data/shop.so shop.c");
         await using var server = await StartOwnAsync(
             _lab,
             Redis,
