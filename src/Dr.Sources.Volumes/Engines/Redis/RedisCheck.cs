@@ -119,7 +119,7 @@ internal sealed partial class RedisCheck(RedisEngine engine) : IEngineCheck
         return hasKeys ? EngineVerdict.Passed : EngineVerdict.Empty;
     }
 
-    private static async Task<RedisInfo> WaitUntilLoadedAsync(
+    private static async Task<RedisStatus> WaitUntilLoadedAsync(
         string folder,
         TimeProvider clock,
         CancellationToken cancellationToken
@@ -140,7 +140,7 @@ internal sealed partial class RedisCheck(RedisEngine engine) : IEngineCheck
                 throwOnEndOfStream: false,
                 cancellationToken
             );
-            if (new RedisInfo(Encoding.UTF8.GetString(reply, 0, length)) is { IsValid: true, IsLoading: false } info)
+            if (new RedisStatus(Encoding.UTF8.GetString(reply, 0, length)) is { IsValid: true, IsLoading: false } info)
             {
                 return info;
             }

@@ -34,14 +34,14 @@ internal sealed class RedisClient(
     private ServerAccount _account = new(DefaultUser, null);
 
     /// <summary>Finds an endpoint and an account that work.</summary>
-    public async Task<RedisInfo> LogInAsync(CancellationToken cancellationToken)
+    public async Task<RedisStatus> LogInAsync(CancellationToken cancellationToken)
     {
         var open = await process.ListOpenFilesAsync(cancellationToken);
         foreach (var endpoint in EndpointsOf(open).Take(MaxAttempts))
         {
             _endpoint = endpoint;
             var reply = await SendAsync("INFO", [""], cancellationToken);
-            if (new RedisInfo(reply) is { IsValid: true } info)
+            if (new RedisStatus(reply) is { IsValid: true } info)
             {
                 return info;
             }
@@ -58,8 +58,8 @@ internal sealed class RedisClient(
         );
     }
 
-    public async Task<RedisInfo> ReadInfoAsync(CancellationToken cancellationToken) =>
-        new RedisInfo(await SendAsync("INFO", [""], cancellationToken)) is { IsValid: true } info
+    public async Task<RedisStatus> ReadInfoAsync(CancellationToken cancellationToken) =>
+        new RedisStatus(await SendAsync("INFO", [""], cancellationToken)) is { IsValid: true } info
             ? info
             : throw new SourceUnavailableException(
                 "its server no longer answers INFO",
@@ -93,7 +93,7 @@ internal sealed class RedisClient(
             );
     }
 
-    private async Task<RedisInfo> AuthenticateAsync(CancellationToken cancellationToken)
+    private async Task<RedisStatus> AuthenticateAsync(CancellationToken cancellationToken)
     {
         var ofVariables = await new ServerCredentials(process, environment).ReadAsync(
             s_conventions,
@@ -106,7 +106,7 @@ internal sealed class RedisClient(
         foreach (var account in accounts.Take(MaxAttempts))
         {
             _account = account;
-            if (new RedisInfo(await SendAsync("INFO", [""], cancellationToken)) is { IsValid: true } info)
+            if (new RedisStatus(await SendAsync("INFO", [""], cancellationToken)) is { IsValid: true } info)
             {
                 return info;
             }

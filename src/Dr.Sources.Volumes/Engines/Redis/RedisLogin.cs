@@ -6,7 +6,7 @@ using Dr.Sources.Volumes.Editing;
 namespace Dr.Sources.Volumes.Engines.Redis;
 
 /// <summary>A server that Dr has logged in to, and how that persists its data.</summary>
-internal sealed class RedisLogin(DatabaseServer server, RedisClient client, RedisInfo info) : IServerLogin
+internal sealed class RedisLogin(DatabaseServer server, RedisClient client, RedisStatus info) : IServerLogin
 {
     public const string AppendOnlyMethod = "is copied with its append-only files";
 

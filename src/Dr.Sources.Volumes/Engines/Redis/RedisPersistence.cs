@@ -61,10 +61,10 @@ internal sealed class RedisPersistence(DatabaseServer server, RedisClient client
             throw new SourceUnavailableException("its server cannot write its append-only file", ReadLog);
         }
 
-        static bool HasFailedRewrite(RedisInfo info) => info["aof_last_bgrewrite_status"] != "ok";
+        static bool HasFailedRewrite(RedisStatus info) => info["aof_last_bgrewrite_status"] != "ok";
     }
 
-    private async Task<RedisInfo> WaitAsync(Func<RedisInfo, bool> isDone, CancellationToken cancellationToken)
+    private async Task<RedisStatus> WaitAsync(Func<RedisStatus, bool> isDone, CancellationToken cancellationToken)
     {
         var started = node.Clock.GetTimestamp();
         while (true)

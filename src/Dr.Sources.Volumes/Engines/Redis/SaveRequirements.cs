@@ -14,7 +14,7 @@ internal static class SaveRequirements
     /// <exception cref="DrException">The server lacks the memory, the space or the permission.</exception>
     public static async Task CheckAsync(
         ServerProcess process,
-        RedisInfo info,
+        RedisStatus info,
         NodeProgram node,
         CancellationToken cancellationToken
     )

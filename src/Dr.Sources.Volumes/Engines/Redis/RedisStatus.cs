@@ -1,7 +1,7 @@
 namespace Dr.Sources.Volumes.Engines.Redis;
 
 /// <summary>The reply to <c>INFO</c>.</summary>
-internal sealed class RedisInfo(string reply)
+internal sealed class RedisStatus(string reply)
 {
     private readonly ILookup<string, string> _fields = reply
         .Split('\n', StringSplitOptions.TrimEntries)
