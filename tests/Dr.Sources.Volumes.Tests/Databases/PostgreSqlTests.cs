@@ -184,7 +184,7 @@ public sealed class PostgreSqlTests(SharedApiServer servers) : IAsyncLifetime
         var backup = await _lab.RunAsync(0, "dr-service backup production --json");
 
         Assert.Contains("needs more space", backup.Out, StringComparison.Ordinal);
-        (await _lab.ProveAsync(0)).AssertDatabases("data:/pg compared");
+        (await _lab.ProveAsync(0)).AssertDatabases("data:/pg empty");
         Assert.Equal("0", await server.RunAsync($"{Psql} 'SELECT count(*) FROM pg_replication_slots'"));
         Assert.DoesNotContain("No space left", await server.LogAsync(), StringComparison.Ordinal);
     }
