@@ -128,7 +128,7 @@ internal sealed class DirectoryWatcher : IDisposable
         return true;
     }
 
-    /// <returns>False if there is no queue.</returns>
+    /// <returns>False unless the queue is open.</returns>
     private bool Receive()
     {
         lock (_lock)

@@ -51,9 +51,12 @@ internal sealed class TrackedVolume
         NeedsWalk = true;
     }
 
-    public bool Includes(EntryName entry) =>
-        !FileName.FromRaw(entry.Name).MatchesAny(_skipped)
-        && !_ignored.Exists(prefix => $"{entry.Path}/".StartsWith(prefix, StringComparison.Ordinal));
+    public bool Includes(EntryName entry)
+    {
+        var path = $"{entry.Path}/";
+        return !FileName.FromRaw(entry.Name).MatchesAny(_skipped)
+            && !_ignored.Exists(prefix => path.StartsWith(prefix, StringComparison.Ordinal));
+    }
 
     /// <summary>Whether the times of a directory may change because of an entry that is left out.</summary>
     public bool HasIgnoredEntries(TrackedDirectory directory) =>

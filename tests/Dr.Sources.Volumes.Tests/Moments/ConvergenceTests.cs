@@ -79,11 +79,12 @@ public sealed class ConvergenceTests(SharedApiServer servers) : IAsyncLifetime
     [Fact]
     public async Task A_busy_SQLite_that_is_too_large_for_the_rounds_comes_first()
     {
-        await using var disk = await LoopDisk.MountAsync(_lab, "node", "100M");
+        await using var disk = await LoopDisk.MountAsync(_lab, "node", "500M");
         await _lab.BackUpAsync();
-        await disk.LeaveFreeAsync(60 << 20);
+        // The database needs more than a third of this. With restic's temporary packs, it needs less than half.
+        await disk.LeaveFreeAsync(330 << 20);
         await using var app = await StartIdleAsync(_lab);
-        await LoadSqliteAsync(app, "app.db", "PRAGMA journal_mode=DELETE");
+        await LoadSqliteAsync(app, "app.db", $"{Large}; PRAGMA journal_mode=DELETE");
 
         await _lab.BackUpAsync();
 
@@ -123,7 +124,7 @@ public sealed class ConvergenceTests(SharedApiServer servers) : IAsyncLifetime
             $"{Psql} 'CREATE TABLE upload (n int)' -c 'ALTER ROLE owner SET synchronous_commit = off'"
         );
         await server.SpawnAsync(
-            $"for n in $(seq 99999); do touch /srv/files/$n.upload; {Psql} \"INSERT INTO upload VALUES ($n)\"; done"
+            $"for n in $(seq 99999); do touch /srv/files/$n.upload /srv/data/pg/$n.upload; {Psql} \"INSERT INTO upload VALUES ($n)\"; done"
         );
         await server.UntilAsync("test -e /srv/files/3.upload");
 
@@ -135,10 +136,13 @@ public sealed class ConvergenceTests(SharedApiServer servers) : IAsyncLifetime
         (await _lab.ProveAsync(0)).AssertDatabases("data:/pg compared");
         await server.LoseAndRestoreAsync("data", "files");
         await server.UntilAsync("pg_isready");
-        Assert.Matches(
-            "^[01]$",
-            await server.RunAsync($"{Psql} \"SELECT $(ls /srv/files/*.upload | wc -l) - count(*) FROM upload\"")
-        );
+        foreach (var folder in new[] { "files", "data/pg" })
+        {
+            Assert.Matches(
+                "^[01]$",
+                await server.RunAsync($"{Psql} \"SELECT $(ls /srv/{folder}/*.upload | wc -l) - count(*) FROM upload\"")
+            );
+        }
     }
 
     [Fact]

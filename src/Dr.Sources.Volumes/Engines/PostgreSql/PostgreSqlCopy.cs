@@ -46,11 +46,7 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
 
     public IEnumerable<(string Volume, string Pattern)> Excluded => BackupExclusions.Of(Server, Wal);
 
-    // The location of a tablespace may also have the files of an application.
-    public IEnumerable<(string Volume, string Prefix)> Owned =>
-        Server.Parts.Select(part =>
-            part.Value.Prefix(part.Key.StartsWith("pg_tblspc/", StringComparison.Ordinal) ? "PG_" : "")
-        );
+    public IEnumerable<(string Volume, string Prefix)> Owned => BackupExclusions.OwnedBy(Server);
 
     private WalRange Range => _stopped!.Value.Wal.Until(_mark);
 
