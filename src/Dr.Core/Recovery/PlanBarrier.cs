@@ -25,6 +25,9 @@ public sealed record PlanBarrier(string Name, string? Host = null)
     /// <summary>The old servers of that data are stopped.</summary>
     public static PlanBarrier Fenced { get; } = new("fenced");
 
+    /// <summary>The present data of a stopped application is stored, so that its rollback can be undone.</summary>
+    public static PlanBarrier PresentStored { get; } = new("present stored");
+
     /// <summary>Captured certificates, keys and units are in place.</summary>
     public static PlanBarrier FilesPlaced { get; } = new("files placed");
 

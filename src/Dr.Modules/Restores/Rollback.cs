@@ -1,0 +1,63 @@
+using Dr.Recovery;
+
+namespace Dr.Modules.Restores;
+
+/// <summary>The request to make a running application what it was. Each part that takes part reads it from the inventory.</summary>
+/// <param name="Release">A Helm release of the namespace; null for the whole namespace.</param>
+public sealed record Rollback(string Namespace, string? Release = null)
+{
+    /// <summary>The earlier rollback whose stored state is restored; null for the state of a point or a moment.</summary>
+    public RunId? Undoes { get; init; }
+
+    public bool WithFiles { get; init; } = true;
+
+    /// <summary>The user has suspended the controllers whose state Dr cannot read.</summary>
+    public bool AreControllersSuspended { get; init; }
+
+    /// <summary>The options that lead to the same configuration and cluster, quoted for a shell.</summary>
+    public IReadOnlyList<string> Options { get; init; } = [];
+
+    /// <summary>The command that returns to the state before a run.</summary>
+    public string UndoOf(RunId run) => string.Join(' ', [$"dr-restore rollback {this} --from {run}", .. Options]);
+
+    public override string ToString() =>
+        Release is null ? $"namespace/{Namespace}" : $"release/{Release} -n {Namespace}";
+}
+
+/// <summary>A claim with a volume that the restored state does not have. A rollback deletes it only if its files are stored.</summary>
+/// <param name="Name">As <c>NAMESPACE/CLAIM</c>.</param>
+public sealed record LaterClaim(string Name)
+{
+    /// <summary>Whether the plan stores its files. The part that restores files decides that.</summary>
+    public bool IsStored { get; init; }
+}
+
+/// <summary>The facts of the step that stores the present files of a stopped application.</summary>
+/// <param name="Volumes">By <c>NAMESPACE/CLAIM</c>: the PersistentVolume, all of whose files are in the store.</param>
+public sealed record StoredClaims(IReadOnlyDictionary<string, string> Volumes)
+{
+    public const string Step = "volumes/store";
+}
+
+public static class RollbackSections
+{
+    extension(Inventory inventory)
+    {
+        /// <summary>Null unless the run is a rollback.</summary>
+        public Rollback? Rollback
+        {
+            get => inventory.Section<Rollback>("rollback");
+            set => inventory.SetSection("rollback", value);
+        }
+    }
+
+    extension(RestorePlan plan)
+    {
+        /// <summary>Null unless the run is a rollback.</summary>
+        public IReadOnlyList<LaterClaim>? LaterClaims
+        {
+            get => plan.Section<IReadOnlyList<LaterClaim>>("laterClaims");
+            set => plan.SetSection("laterClaims", value);
+        }
+    }
+}
