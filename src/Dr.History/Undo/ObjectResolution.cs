@@ -42,7 +42,7 @@ public sealed class ObjectResolution : IDisposable
     private bool HasPrograms => _sandbox.FindMissingProgram(RestoreParts.Objects) is null;
 
     /// <summary>Whether etcd has the objects below another prefix than the one at which a sandbox reads them.</summary>
-    public bool HasOtherPrefix => _timeline is not null && !_reader.IsDecodable;
+    public bool HasOtherPrefix => _reader is { Intervals.Count: > 0, IsDecodable: false };
 
     private bool IsCopy => _request.Options.As is not null;
 
@@ -71,12 +71,10 @@ public sealed class ObjectResolution : IDisposable
     }
 
     /// <summary>Searches the history for the mistake of each item, back to a time.</summary>
-    /// <param name="beforeDeletion">If false, an item that exists has none.</param>
     /// <param name="isCurrent">Whether the stored changes reach the present. If not, the deletion may be later than they are.</param>
     /// <returns>By item: the change with which its mistake began, or null.</returns>
     /// <exception cref="DrException">An item is unknown, or several deletions can be meant (<see cref="ErrorCode.Usage"/>).</exception>
     public async Task<Dictionary<ItemPath, HistoryChange?>> FindDeletionsAsync(
-        bool beforeDeletion,
         bool isCurrent,
         DateTimeOffset since,
         CancellationToken cancellationToken
@@ -126,7 +124,7 @@ public sealed class ObjectResolution : IDisposable
                             _timeline!,
                             item,
                             selection,
-                            beforeDeletion,
+                            _request.State.BeforeDeletion,
                             isCurrent ? null : _reader.Intervals[^1]
                         )
                 ),
@@ -145,7 +143,7 @@ public sealed class ObjectResolution : IDisposable
             return null;
         }
 
-        var isNamed = _timeline is null;
+        var isNamed = _request.State.IsNamed;
         var end = source.Replays.GetValueOrDefault(RestoreParts.Etcd)?.End;
         if (isNamed)
         {
@@ -180,9 +178,16 @@ public sealed class ObjectResolution : IDisposable
             }
         }
 
+        var application = _request.Rollback is { } rollback
+            ? new ApplicationHistory(timeline, rollback.Namespace)
+            : null;
+        application?.SetTo(timeline.OrderAfter(end, source.Point.Id), choice);
         await new Dependencies(timeline, choice, _decoder, _isCurrent, IsCopy).AddAsync(cancellationToken);
         return new ResolvedList(choice, _decoder, _names, IsCopy).Create() with
         {
+            ImageChanges = application is null
+                ? null
+                : await application.FindImageChangesAsync(_decoder, cancellationToken),
             Findings =
             [
                 .. ObjectSandbox.Older(decoder.Client, ObjectsFacts.Of(source.Point.Manifest)),
@@ -193,10 +198,12 @@ public sealed class ObjectResolution : IDisposable
 
     public void Dispose() => _reader.Dispose();
 
-    // Reading all namespaces takes longer, so it is done only for removals that may have reached them.
+    // Reading all namespaces takes longer, so it is done only for removals and Helm releases that may have reached them.
     private async Task WidenAsync(IEnumerable<Removal> removals, CancellationToken cancellationToken)
     {
-        foreach (var interval in !IsCopy && removals.Any(removal => removal.Root.MaySpread) ? _reader.Widen() : [])
+        var hasReleases = _request.Rollback is not null && _reader.States.Any(ApplicationHistory.IsHelmRecord);
+        var isWide = hasReleases || (!IsCopy && removals.Any(removal => removal.Root.MaySpread));
+        foreach (var interval in isWide ? _reader.Widen() : [])
         {
             await PrependAsync(interval, cancellationToken);
         }

@@ -1,6 +1,7 @@
 using Dr.Errors;
 using Dr.History.Browsing;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Restores;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Recovery;
@@ -9,13 +10,16 @@ using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.History.Undo;
 
-/// <summary>What <c>restore</c> was asked for, and the inventory that describes it. Pure.</summary>
-public sealed record TargetedRequest(ItemRequest Options)
+/// <summary>What <c>restore</c> or <c>rollback</c> was asked for, and the inventory that describes it. Pure.</summary>
+public sealed record TargetedRequest(ItemRequest Options, StateRequest State)
 {
     public IReadOnlyList<ItemPath> Items =>
         [.. Options.Names.SelectMany(part => part.Select(name => new ItemPath(part.Key, name)))];
 
     public bool WithFiles { get; init; } = true;
+
+    /// <summary>Null for <c>restore</c>. The one item of a rollback is its namespace.</summary>
+    public Rollback? Rollback { get; init; }
 
     /// <inheritdoc cref="ObjectsInventory.Resolved"/>
     public ResolvedObjects? Resolved { get; init; }
@@ -41,7 +45,7 @@ public sealed record TargetedRequest(ItemRequest Options)
     {
         var inventory = Items.FirstOrDefault(item => item.Name.Length == 0) is { } whole
             ? throw NotSingle(whole)
-            : new Inventory(cluster, []);
+            : new Inventory(cluster, []) { Rollback = Rollback };
         foreach (var part in Parts)
         {
             inventory =

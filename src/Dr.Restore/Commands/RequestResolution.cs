@@ -13,7 +13,7 @@ using Dr.Sources.Volumes.Format;
 
 namespace Dr.Restore.Commands;
 
-/// <summary>Resolves a request of <c>restore</c> into the versions of its objects, and the state of its tables and files.</summary>
+/// <summary>Resolves a request of <c>restore</c> or <c>rollback</c> into the versions of its objects, and the state of its tables and files.</summary>
 /// <param name="history">Null if only tables are restored, to a state that the user has named.</param>
 internal sealed class RequestResolution(
     Invocation invocation,
@@ -24,12 +24,6 @@ internal sealed class RequestResolution(
 {
     private StateChoice? _state;
     private Dictionary<ItemPath, HistoryChange?> _deletions = [];
-
-    public string? From { get; init; }
-
-    public RestoreMoment? Moment { get; init; }
-
-    public bool BeforeDeletion { get; init; }
 
     public async Task<(TargetedRequest Request, RestoreSource Source)> ResolveAsync(
         TargetedRequest request,
@@ -53,7 +47,7 @@ internal sealed class RequestResolution(
         // If Dr has chosen the moment, an older state is better than a refusal.
         source = source with
         {
-            IsExactMoment = source.IsExactMoment && Moment is not null,
+            IsExactMoment = source.IsExactMoment && request.State.Moment is not null,
         };
         return (resolved, source with { Lacking = [.. source.Lacking, .. ClaimsWithoutObjects(request, source)] });
     }
@@ -98,7 +92,7 @@ internal sealed class RequestResolution(
         CancellationToken cancellationToken
     )
     {
-        var point = From ?? PointSelector.Latest;
+        var point = request.State.From ?? PointSelector.Latest;
         return (RestoreSource.FromPoint)
             await composition.SourceAsync(
                 point,
@@ -106,8 +100,9 @@ internal sealed class RequestResolution(
                 $"{cluster.Name}",
                 cluster.Name,
                 request.Parts,
-                Moment is not null ? (choice, _) => choice.ChooseAsync(point, Moment, request.Parts, cancellationToken)
-                    : From is not null ? null
+                request.State.Moment is { } moment
+                        ? (choice, _) => choice.ChooseAsync(point, moment, request.Parts, cancellationToken)
+                    : request.State.IsNamed ? null
                     : (choice, points) => ChooseAsync(request, objects, choice, points, cancellationToken),
                 cancellationToken
             );
@@ -138,14 +133,14 @@ internal sealed class RequestResolution(
             var isCurrent = _state.IsCurrent(RestoreParts.Etcd);
             _deletions = objects is null
                 ? []
-                : await objects.FindDeletionsAsync(BeforeDeletion, isCurrent, _state.Since, cancellationToken);
+                : await objects.FindDeletionsAsync(isCurrent, _state.Since, cancellationToken);
         }
 
         return await _state.ChooseAsync(
             history!,
             request.Items,
             _deletions,
-            BeforeDeletion,
+            request.State.BeforeDeletion,
             request.Parts,
             cancellationToken
         );

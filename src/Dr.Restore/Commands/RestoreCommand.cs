@@ -142,8 +142,12 @@ internal sealed class RestoreCommand : DrCommand
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
         var items = _what.Read(invocation);
-        var moment = _moment.Read(invocation);
-        RefuseConflicts(invocation, moment);
+        var state = new StateRequest(
+            invocation.Value(_from),
+            _moment.Read(invocation),
+            invocation.Value(_beforeDeletion)
+        );
+        RefuseConflicts(invocation, state);
         if (!invocation.Value(_dryRun))
         {
             _consent.EnsurePossible(invocation);
@@ -152,19 +156,18 @@ internal sealed class RestoreCommand : DrCommand
         var cluster = invocation.ReadConfiguration().Cluster(invocation.Value(_cluster));
         using var points = Points.Of(invocation, $"{cluster.Name}");
         var history =
-            items.Any(item => item.Part != RestoreParts.MySql) || (moment, invocation.Value(_from)) is (null, null)
+            items.Any(item => item.Part != RestoreParts.MySql) || !state.IsNamed
                 ? await Points.HistoryOfAsync(invocation, points, cancellationToken)
                 : null;
-        var request = await ReadRequestAsync(invocation, cluster, items, history, cancellationToken);
+        var options = await ReadRequestAsync(invocation, cluster, items, history, cancellationToken);
+        var request = new TargetedRequest(options, state) { WithFiles = !invocation.Value(_noFiles) };
         using var composition = new RestoreComposition(invocation) { Kind = RestoreKind.Items };
         // A request that cannot work is refused before the store is searched.
         request.ToInventory(cluster.Name, invocation.Modules());
-        (request, var source) = await new RequestResolution(invocation, composition, cluster, history)
-        {
-            From = invocation.Value(_from),
-            Moment = moment,
-            BeforeDeletion = invocation.Value(_beforeDeletion),
-        }.ResolveAsync(request, cancellationToken);
+        (request, var source) = await new RequestResolution(invocation, composition, cluster, history).ResolveAsync(
+            request,
+            cancellationToken
+        );
         var inventory = request.ToInventory(cluster.Name, invocation.Modules());
         // Without volumes in the point, the plan names the claims that get no files.
         var only = request
@@ -181,9 +184,9 @@ internal sealed class RestoreCommand : DrCommand
         return await composition.RestoreAsync(restoring => restoring.RunAsync(plan, source, cancellationToken));
     }
 
-    private void RefuseConflicts(Invocation invocation, RestoreMoment? moment)
+    private void RefuseConflicts(Invocation invocation, StateRequest state)
     {
-        if (invocation.Value(_beforeDeletion) && (moment is not null || invocation.Value(_from) is not null))
+        if (state is { BeforeDeletion: true, IsNamed: true })
         {
             throw new DrException(
                 ErrorCode.Usage,
@@ -203,7 +206,7 @@ internal sealed class RestoreCommand : DrCommand
         }
     }
 
-    private async Task<TargetedRequest> ReadRequestAsync(
+    private async Task<ItemRequest> ReadRequestAsync(
         Invocation invocation,
         ClusterOptions cluster,
         IReadOnlyList<ItemPath> items,
@@ -238,7 +241,7 @@ internal sealed class RestoreCommand : DrCommand
                 : items;
         }
 
-        var options = new ItemRequest(items.ToLookup(item => item.Part, item => item.Name), cluster.Sources)
+        return new ItemRequest(items.ToLookup(item => item.Part, item => item.Name), cluster.Sources)
         {
             Target = target,
             As = invocation.Value(_as),
@@ -248,6 +251,5 @@ internal sealed class RestoreCommand : DrCommand
             StorageClasses = TargetedRequest.ParseStorageClasses(invocation.Value(_storageClasses) ?? []),
             DatabaseAccount = invocation.Value(_user) is { } user ? (user, invocation.PathOf(_password)) : null,
         };
-        return new(options) { WithFiles = !invocation.Value(_noFiles) };
     }
 }

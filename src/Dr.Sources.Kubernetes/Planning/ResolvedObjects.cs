@@ -1,4 +1,6 @@
+using System.Text.Json.Serialization;
 using Dr.Findings;
+using Dr.LiveCluster.Workloads;
 using Dr.Modules.Restores;
 
 namespace Dr.Sources.Kubernetes.Planning;
@@ -14,7 +16,17 @@ public sealed record ResolvedObjects(IReadOnlyList<ResolvedObject> Objects)
 
     /// <summary>Why the decoded objects may differ from the stored ones.</summary>
     public IReadOnlyList<Finding> Findings { get; init; } = [];
+
+    /// <summary>For a rollback: those since the point. Known only while the plan is made.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<ImageChange>? ImageChanges { get; init; }
+
+    /// <summary>The file in which a rollback has saved the objects; null if they are read from the store.</summary>
+    public string? SavedIn { get; init; }
 }
+
+/// <summary>A workload got other container images.</summary>
+public sealed record ImageChange(string Workload, DateTimeOffset Time, string Before, string After);
 
 public sealed record Obstacle(string Message, string Hint);
 

@@ -1,10 +1,15 @@
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Sources.Kubernetes.Selection;
 
 namespace Dr.Sources.Kubernetes.Recovery;
 
 /// <summary>Finds the target type for a captured object: the same type, or the same kind in another version or a successor group.</summary>
 internal sealed class TypeMatch(DiscoveredTypes types)
 {
+    /// <summary>The types that a backup exports, and Secrets.</summary>
+    public IEnumerable<ResourceType> Stored =>
+        types.Exported.Where(type => TypeRules.Why(type) is null || type == ApiTypes.Secrets);
+
     /// <summary>Null if the target does not serve that kind.</summary>
     public ResourceType? For(ResourceType captured) =>
         types.Find(captured.ApiVersion, captured.Kind)
