@@ -148,6 +148,7 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
     public Task<RestoreReport> ResumeAsync(RunId run, RestoreSource source, CancellationToken cancellationToken)
     {
         var (folder, plan) = RunFolder.Find(setup.RunsFolder, run);
+        UndoneRun.RefuseResume(run, folder);
         return plan.Origin == source.Origin
             ? ExecuteAsync(plan, folder, source, cancellationToken)
             : throw new DrException(
@@ -219,6 +220,7 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
     {
         plan = plan with { Inventory = await AuthorizeAsync(plan.Inventory, source, plan.Parts, cancellationToken) };
         var opened = await OpenAsync(plan.Parts, plan.Inventory, source, cancellationToken);
+        await UndoneRun.TakeOverAsync(plan, setup, cancellationToken);
         var parts = opened.ConvertAll(pair => pair.Part);
         plan = plan.Items.Count == 0 ? RequestedItems.Add(plan, source, Catalog, opened, []) : plan;
         var hosts = HostSet.Of(plan.Inventory, setup.Clock);

@@ -53,7 +53,8 @@ public sealed record HostClaim(RunId Run, DateTimeOffset At, string By)
         );
         foreach (var (entry, text) in plan.Hosts.Zip(claims).Where(pair => pair.Second is not null))
         {
-            if (Parse(text) is var held && held?.Run != plan.Run)
+            var held = Parse(text);
+            if (held is null || (held.Run != plan.Run && held.Run != plan.Inventory.Rollback?.Undoes))
             {
                 throw Held(entry, held);
             }

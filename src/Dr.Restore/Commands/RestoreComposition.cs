@@ -9,11 +9,13 @@ using Dr.History.Decoding;
 using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Measurements;
 using Dr.Modules.Restores;
+using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Restore.Views;
 using Dr.Runs;
+using Dr.Stores;
 
 namespace Dr.Restore.Commands;
 
@@ -30,6 +32,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
 
     private readonly InputFile _input = new(() => Path.Combine(StateFolderPath(invocation), "unpacked"));
     private PointSandbox? _sandbox;
+    private IObjectStore? _store;
 
     /// <summary>Whether a plan is only shown, and never run.</summary>
     public bool IsPreview { get; init; }
@@ -45,6 +48,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
             {
                 Accepted = Accepted,
                 Kind = Kind,
+                OpenBackup = cluster => OpenBackup(cluster, progress),
             },
             invocation.Modules()
         );
@@ -142,7 +146,24 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         }
     }
 
-    public void Dispose() => _input.Dispose();
+    public void Dispose()
+    {
+        _input.Dispose();
+        (_store as IDisposable)?.Dispose();
+    }
+
+    private SourceContext OpenBackup(ClusterName name, IProgress<RunEvent> progress)
+    {
+        var configuration = invocation.ReadConfiguration();
+        var environment = invocation.ProgramEnvironment;
+        var cluster = configuration.Cluster($"{name}");
+        _store ??= ConfiguredStore.Open(configuration.Store, environment);
+        var storage = ConfiguredStorage.Of(_store, new(configuration.Store.Prefix, name), configuration, environment);
+        return configuration.ContextOf(cluster, [], environment, progress) with
+        {
+            Storage = storage with { Recipients = ConfiguredKeys.ReadRecipients(cluster) },
+        };
+    }
 
     private async Task<RestoreSource> FromPointAsync(
         string text,

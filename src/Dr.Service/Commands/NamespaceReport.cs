@@ -102,13 +102,22 @@ internal sealed record NamespaceReport(
         ]);
         console.Findings(Findings);
         console.WriteLine();
+        if (isContinuous)
+        {
+            console.WriteLine("To return to these files and objects, run:");
+            foreach (var space in Namespaces)
+            {
+                console.WriteLine(
+                    $"  dr-restore rollback namespace/{space} --at {RestoreMoment.Text(At)} --cluster {Cluster}"
+                );
+            }
+
+            return;
+        }
+
         // Without stored changes, the other objects of a namespace would go back to the last point.
-        var items = isContinuous
-            ? Namespaces.Select(space => $"namespace/{space}")
-            : Snapshots.Where(snapshot => !snapshot.IsUnbound()).Select(snapshot => $"pvc/{snapshot.Name}");
-        console.WriteLine(
-            $"To return to these files{(isContinuous ? " and objects" : "")}, stop the pods that use them, and run:"
-        );
+        var items = Snapshots.Where(snapshot => !snapshot.IsUnbound()).Select(snapshot => $"pvc/{snapshot.Name}");
+        console.WriteLine("To return to these files, stop the pods that use them, and run:");
         console.WriteLine(
             $"  dr-restore restore {string.Join(' ', items)} --at {RestoreMoment.Text(At)} --overwrite --cluster {Cluster}"
         );

@@ -19,6 +19,7 @@ internal sealed class CaptureRun(
 {
     private readonly SourceStorage _storage = context.RequiredStorage;
     private readonly DateTimeOffset _startedAt = context.Clock.GetUtcNow();
+    private readonly List<CapturedVolume> _carried = [];
 
     /// <exception cref="DrException">Nothing was committed.</exception>
     public async Task<NamespaceCapture> RunAsync(VolumeSite site, CancellationToken cancellationToken)
@@ -28,6 +29,13 @@ internal sealed class CaptureRun(
             : null;
         var survey = new VolumeSurvey(options, context, site, last is null ? [] : [last]);
         survey.Wanted.RemoveAll(wanted => wanted.Volume.Namespace != space);
+        if (options.Only is { } only)
+        {
+            var others = survey.Wanted.Select(wanted => wanted.Volume.Name).Except(only).ToHashSet();
+            _carried.AddRange(last?.Volumes.Where(volume => others.Contains(volume.Name)) ?? []);
+            survey.Wanted.RemoveAll(wanted => others.Contains(wanted.Volume.Name));
+        }
+
         var copy = new NamespaceCopy(options, context, survey, space, last);
         if (survey.Wanted.Count == 0)
         {
@@ -103,8 +111,9 @@ internal sealed class CaptureRun(
             Volumes =
             [
                 .. results
-                    .OrderBy(result => result.Name, StringComparer.Ordinal)
-                    .Select(result => result.ToCaptured(context.Cluster, isLost)),
+                    .Select(result => result.ToCaptured(context.Cluster, isLost))
+                    .Concat(_carried)
+                    .OrderBy(volume => volume.Name, StringComparer.Ordinal),
             ],
             Findings = copy.Findings,
             IsRepositoryLost = isLost,

@@ -28,6 +28,7 @@ internal static class ClaimWriters
         ApiClient api,
         ClusterVolume volume,
         JsonObject? claim,
+        IReadOnlyList<string> ownPods,
         CancellationToken cancellationToken
     )
     {
@@ -51,7 +52,9 @@ internal static class ClaimWriters
                     )
                 )
                 {
-                    var writes = Writes(item, name.Name);
+                    var writes = ownPods.Contains($"{name.Namespace}/{item.TextAt("metadata", "name")}")
+                        ? null
+                        : Writes(item, name.Name);
                     if (writes == true && !IsAtRest(type, item, name.Name))
                     {
                         return null;

@@ -66,6 +66,7 @@ internal sealed class MountedCopy(
             api,
             wanted.Volume,
             survey.Cluster.Claims.GetValueOrDefault(claim),
+            options.OwnPods,
             cancellationToken
         );
         var wasUsed = survey.Cluster.PodsOf(wanted.Volume).Any(pod => pod is { IsRunning: true, IsHelper: false });
@@ -73,16 +74,21 @@ internal sealed class MountedCopy(
         if (result.IsAbsent && !await HasUserAsync(api, claim, cancellationToken))
         {
             // A reader also finds what a pod has written that was started by hand.
-            await using (var reader = await ReaderPod.PrepareAsync(options, survey, wanted, cancellationToken))
+            var own = survey.Cluster.PodsOf(wanted.Volume).FirstOrDefault(pod => options.OwnPods.Contains(pod.Name));
+            await using (
+                var reader = own is null
+                    ? await ReaderPod.PrepareAsync(options, survey, wanted, cancellationToken)
+                    : null
+            )
             {
-                if (reader is null)
+                var pod = reader is null ? own : await reader.StartAsync(cancellationToken);
+                if (pod is null)
                 {
                     return IsCurrent(wanted, digest) && !wasUsed
                         ? new(wanted, null, null) { IsCurrent = true }
                         : result;
                 }
 
-                var pod = await reader.StartAsync(cancellationToken);
                 result = await CopyAsync(
                     api,
                     wanted with
@@ -108,9 +114,10 @@ internal sealed class MountedCopy(
         };
     }
 
-    private static async Task<bool> HasUserAsync(ApiClient api, string claim, CancellationToken cancellationToken) =>
+    private async Task<bool> HasUserAsync(ApiClient api, string claim, CancellationToken cancellationToken) =>
         (await ClusterStorage.ReadUsersAsync(api, claim, null, cancellationToken)).Exists(pod =>
             !pod.Name.Contains($"/{ClusterStorage.ReaderPrefix}", StringComparison.Ordinal)
+            && !options.OwnPods.Contains(pod.Name)
         );
 
     /// <param name="isExpected">Whether to wait for a pod that runs.</param>
@@ -160,7 +167,7 @@ internal sealed class MountedCopy(
         Poll ForReplacement(bool waits) => new(context.Clock, waits ? s_replacement : TimeSpan.Zero, s_interval);
     }
 
-    private static async Task<bool> HasEndedAsync(
+    private async Task<bool> HasEndedAsync(
         ApiClient api,
         string claim,
         ClusterPod pod,

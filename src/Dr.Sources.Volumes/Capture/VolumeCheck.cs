@@ -144,7 +144,7 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
                 reader is not null
                 || MountedCopy.IsCurrent(
                     wanted,
-                    await ClaimWriters.FindIdleDigestAsync(api, wanted.Volume, claim, cancellationToken)
+                    await ClaimWriters.FindIdleDigestAsync(api, wanted.Volume, claim, [], cancellationToken)
                 )
                 ? null
                 : MountedCopy.NoPod();

@@ -66,6 +66,12 @@ internal sealed record VolumeOptions(VolumeTools Tools, EngineCatalog Engines) :
     /// <summary>Volumes that cause no warning if a backup gets no consistent state of them.</summary>
     public IReadOnlyList<VolumeSelector> MayBeInconsistent { get; init; } = [];
 
+    /// <summary>For a rollback: the claims to copy. The others keep their entries of the last capture. Null for all.</summary>
+    public IReadOnlyList<string>? Only { get; init; }
+
+    /// <summary>For a rollback: its helper pods, as <c>NAMESPACE/NAME</c>. A claim that no other pod uses is read through them.</summary>
+    public IReadOnlyList<string> OwnPods { get; init; } = [];
+
     public string Name => VolumesFacts.Source;
 
     public string? LoginFile => Connection?.Kubeconfig;

@@ -87,6 +87,13 @@ internal sealed class HelperPod(ApiClient api, ObjectName name)
         }
     }
 
+    /// <returns>Null unless it runs, and is not being deleted.</returns>
+    public async Task<ClusterPod?> FindRunningAsync(CancellationToken cancellationToken) =>
+        await api.FindAsync(name, cancellationToken) is { } pod
+        && ClusterPod.Of(pod) is { IsRunning: true, IsEnding: false } running
+            ? running
+            : null;
+
     /// <summary>Returns when the kubelet has unmounted the volume.</summary>
     /// <exception cref="HostException">The pod does not end.</exception>
     public async Task RemoveAsync(CancellationToken cancellationToken)

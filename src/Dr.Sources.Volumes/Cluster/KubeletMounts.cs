@@ -32,6 +32,10 @@ internal sealed partial class KubeletMounts
         ]);
     }
 
+    /// <summary>Whether a mount point is that of a pod's volume, or of a <c>subPath</c>.</summary>
+    public static bool IsOfPod(string point) =>
+        MountPoint().IsMatch(point) || point.Contains("/volume-subpaths/", StringComparison.Ordinal);
+
     /// <param name="volume">The name of the PersistentVolume.</param>
     /// <param name="podUid">Null for any pod.</param>
     /// <returns>Null if it is not mounted.</returns>

@@ -13,12 +13,14 @@ internal static class ClaimTargets
     public const string Recreated = "its PersistentVolume is not the captured one";
 
     /// <param name="withFiles">The claims in use whose volumes were seen to hold files.</param>
+    /// <param name="stopsPods">The run stops the pods that use the claims.</param>
     /// <returns>A target's host is the name of its node, which the inventory may not have yet.</returns>
     public static VolumesRestorePlan Plan(
         VolumesInventory inventory,
         IEnumerable<(PlannedClaim Claim, VolumeSnapshot Snapshot)> claims,
         ClusterStorage cluster,
-        IReadOnlyCollection<string> withFiles
+        IReadOnlyCollection<string> withFiles,
+        bool stopsPods = false
     )
     {
         var targets = new List<VolumeTarget>();
@@ -49,7 +51,9 @@ internal static class ClaimTargets
 
                 VolumesPlanner.RefuseUsed(
                     claim.Name,
-                    cluster.Pods.Where(pod => isUsed || (claim.Binding == ClaimBinding.Replace && !pod.IsWaiting))
+                    stopsPods
+                        ? []
+                        : cluster.Pods.Where(pod => isUsed || (claim.Binding == ClaimBinding.Replace && !pod.IsWaiting))
                 );
                 if (volume is { MountedType: null })
                 {

@@ -19,6 +19,10 @@ public sealed record PlannedDatabase(IReadOnlyList<PlannedServer> Servers)
     /// <summary>The volume of a member whose data in the point may be newer than that of the first; null if there is none.</summary>
     public string? NewerMember { get; init; }
 
+    /// <summary>Its present members run during the recovery, and one may be promoted while they stop.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool MayFailOver { get; init; }
+
     [JsonIgnore]
     public PlannedServer First => Servers[0];
 

@@ -21,6 +21,9 @@ public sealed record VolumeFill(VolumeSnapshot Snapshot, string Claim, FillMode 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRecreated { get; init; }
 
+    /// <summary>In a rollback: why no helper pod can mount it while the application runs. Otherwise null.</summary>
+    public string? WhyExclusive { get; init; }
+
     /// <summary>Whether the claim gets a volume that it has not had before.</summary>
     [JsonIgnore]
     public bool IsNew => Mode is FillMode.NewClaim or FillMode.LostStorage;

@@ -152,7 +152,7 @@ internal static class VolumesPlanner
     public static bool KeepsExisting(this VolumesRestorePlan volumes, VolumeTarget target) =>
         volumes.KeepsFiles || (volumes.IsRebuild && !target.Moves);
 
-    private static Decision DecisionOf(PlannedDatabase database) =>
+    public static Decision DecisionOf(PlannedDatabase database) =>
         new(
             $"database {database.Name}",
             $"{database.Engine} on {string.Join(", ", database.Servers.Select(server => $"{server.Claim} ({server.Member.Role.ToString().ToLowerInvariant()})"))}",

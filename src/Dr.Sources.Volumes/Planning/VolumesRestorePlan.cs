@@ -35,6 +35,12 @@ public sealed record VolumesRestorePlan(
     /// <summary>Empty in a plan of an earlier release.</summary>
     public IReadOnlyList<PlannedDatabase> Databases { get; init; } = [];
 
+    /// <summary>Why a rollback stages a volume only after the stop; null if it does so before. A database is staged as a whole.</summary>
+    public string? WhyStagedLate(string volume) =>
+        Fills
+            .FirstOrDefault(fill => fill.WhyExclusive is not null && UnitOf(fill.Snapshot.Name) == UnitOf(volume))
+            ?.WhyExclusive;
+
     /// <summary>The same for all volumes that share a database, directly or through other volumes.</summary>
     public string UnitOf(string volume)
     {

@@ -121,7 +121,12 @@ internal static class VolumesSteps
                 [RestoreStep.IdOn(host, Stage)],
                 $"stop the pod, and move the old data back from PATH.before-{plan.Run}"
             )
-            .AfterBarriers(PlanBarrier.Staged, PlanBarrier.ServicesStopped, PlanBarrier.Fenced)
+            .AfterBarriers(
+                PlanBarrier.Staged,
+                PlanBarrier.ServicesStopped,
+                PlanBarrier.Fenced,
+                PlanBarrier.PresentStored
+            )
             .BeforeBarriers(PlanBarrier.StateRestored);
     }
 
@@ -144,6 +149,7 @@ internal static class VolumesSteps
             :
             [
                 fill.AfterBarriers(PlanBarrier.Claimed, PlanBarrier.Staged, PlanBarrier.ClaimsHeld)
+                    .AfterBarriers(PlanBarrier.ServicesStopped, PlanBarrier.PresentStored)
                     .BeforeBarriers(PlanBarrier.StateRestored),
             ];
     }

@@ -42,7 +42,13 @@ internal sealed class ClaimFiles(VolumeTools tools, TargetApi api)
         var withFiles = inventory.KeepsFiles
             ? await new UsedVolumes(tools, plan.Inventory, cluster).FindWithFilesAsync(found, cancellationToken)
             : [];
-        var volumes = ClaimTargets.Plan(inventory, found, cluster, withFiles);
+        var volumes = ClaimTargets.Plan(
+            inventory,
+            found,
+            cluster,
+            withFiles,
+            stopsPods: plan.Inventory.Rollback is not null
+        );
         if (volumes.Fills.Where(fill => fill.IsNew).ToList() is [_, ..] fills)
         {
             using var client = await api.ConnectAsync(cancellationToken);

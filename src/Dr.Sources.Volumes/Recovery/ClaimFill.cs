@@ -28,7 +28,7 @@ internal sealed class ClaimFill
 
     public ClaimFill(ApiClient api, StepContext context, VolumeFill fill)
     {
-        var name = HelperPod.NameOf(ClusterStorage.HelperPrefix, $"{context.Plan.Run} {fill.Claim}");
+        var name = ClaimMounts.NameOf(context.Plan.Run, fill.Claim).Name;
         _api = api;
         _context = context;
         Fill = fill;
@@ -49,6 +49,9 @@ internal sealed class ClaimFill
 
     /// <summary>Whether an earlier attempt has put its files in place.</summary>
     public bool IsPlaced => Staged is null && _filled is { IsKept: false };
+
+    /// <summary>Known once it is staged.</summary>
+    public FilledVolume Result => _filled!;
 
     private bool IsHeld => Fill.Mode != FillMode.ExistingClaim;
 
@@ -157,14 +160,7 @@ internal sealed class ClaimFill
         ClusterPod pod;
         try
         {
-            await (
-                IsHeld ? BorrowAsync(node, storageClass, cancellationToken) : _write.RefuseUsedAsync(cancellationToken)
-            );
-            var description = _pod.Describe(_mounted.Name, await nodes.FindImageAsync(), node) with
-            {
-                Nodes = nodes.Allowed,
-            };
-            pod = await _pod.StartAsync(description, Timeout, Report, cancellationToken);
+            pod = await StartPodAsync(nodes, node, storageClass, cancellationToken);
         }
         catch (TimeoutException exception)
         {
@@ -193,6 +189,39 @@ internal sealed class ClaimFill
 
         await _others.DeleteEarlierAsync(sharing, cancellationToken);
         return (pod, name);
+    }
+
+    private async Task<ClusterPod> StartPodAsync(
+        TargetNodes nodes,
+        JsonObject? node,
+        JsonObject? storageClass,
+        CancellationToken cancellationToken
+    )
+    {
+        if (_context.Plan.Inventory.Rollback is not null && !IsHeld)
+        {
+            return await new ClaimMounts(_api, _context, nodes).MountAsync(
+                Fill.Claim,
+                node,
+                Timeout,
+                cancellationToken
+            );
+        }
+
+        if (
+            _context.Ended.ContainsKey(RollbackSteps.Prefill)
+            && await _pod.FindRunningAsync(cancellationToken) is { } running
+        )
+        {
+            return running;
+        }
+
+        await (IsHeld ? BorrowAsync(node, storageClass, cancellationToken) : _write.RefuseUsedAsync(cancellationToken));
+        var description = _pod.Describe(_mounted.Name, await nodes.FindImageAsync(), node) with
+        {
+            Nodes = nodes.Allowed,
+        };
+        return await _pod.StartAsync(description, Timeout, Report, cancellationToken);
     }
 
     private async Task BorrowAsync(JsonObject? node, JsonObject? storageClass, CancellationToken cancellationToken)

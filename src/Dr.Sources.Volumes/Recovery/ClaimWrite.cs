@@ -53,6 +53,15 @@ internal sealed class ClaimWrite(ApiClient api, StepContext context, VolumeFill 
             pod.Node!
         );
         context.Report($"{fill.Claim}, {HumanText.Size(fill.Snapshot.Bytes)}, on {pod.Node}");
+        if (context.Plan.Inventory.Rollback?.Undoes is { } undone)
+        {
+            // No pod may have had the volume mounted until now.
+            await new NodeVolume(undone, target, node.Folder, mount is not null).DiscardAsync(
+                node.Host,
+                cancellationToken
+            );
+        }
+
         var files = new NodeVolume(context.Plan.Run, target, node.Folder, mount is not null);
         var (state, refused) = await files.StageAsync(node, !fill.Replaces, cancellationToken);
         if (state == VolumeScripts.Kept)

@@ -31,6 +31,9 @@ internal sealed class DatabasePlanner(
         .Concat(volumes.Fills.Select(fill => (fill.Snapshot.Name, fill.Claim)))
         .ToDictionary();
 
+    /// <summary>The claims that a rollback removes; null in any other run.</summary>
+    public IReadOnlyList<LaterClaim>? LaterClaims { get; init; }
+
     /// <param name="newer">The volumes of later points.</param>
     public async Task<VolumesRestorePlan> AddAsync(
         IEnumerable<VolumeSnapshot> newer,
@@ -134,7 +137,7 @@ internal sealed class DatabasePlanner(
     }
 
     /// <summary>Adds what a running cluster shows: the images of its workloads, and claims of further members.</summary>
-    private static async Task<PlannedDatabase> CompareAsync(
+    private async Task<PlannedDatabase> CompareAsync(
         PlannedDatabase database,
         IReadOnlyList<VolumeSnapshot> captured,
         ApiClient client,
@@ -151,8 +154,11 @@ internal sealed class DatabasePlanner(
             .Except(captured.Select(snapshot => snapshot.Name))
             .Where(claim => database.Servers.Any(server => DatabaseGroups.AreSiblings(server.Name, claim)))
             .ToList();
+        var mayFailOver = LaterClaims is not null && database.Servers.Count + added.Count > 1;
+        added.RemoveAll(claim => LaterClaims?.Any(later => later.Name == claim) == true);
         return database with
         {
+            MayFailOver = mayFailOver,
             Servers =
             [
                 .. database.Servers.Select(server =>

@@ -42,7 +42,12 @@ internal sealed class DatabaseRecovery(
 
         var file = Path.Combine(context.Folder, $"{HelperPod.NameOf("recovered-", databases[0].Name)}.json");
         await ReadStatesAsync(cancellationToken);
-        if (placed.Count > 0 || _states.ContainsValue(VolumeScripts.Placed))
+        var isPrepared =
+            context.Ended.ContainsKey(RollbackSteps.Prefill)
+            && context.Step.Id == VolumesSteps.Fill
+            && File.Exists(file)
+            && _states.Values.All(state => state == VolumeScripts.Recovered);
+        if (placed.Count > 0 || isPrepared || _states.ContainsValue(VolumeScripts.Placed))
         {
             return await RecallAsync(databases, file, cancellationToken);
         }

@@ -23,7 +23,12 @@ internal sealed class FillAction(
 {
     private const int VolumesAtOnce = 4;
 
-    public string Name => VolumesSteps.Fill;
+    /// <summary>For a rollback, while its application runs. The helper pods stay for the step that puts the files in place.</summary>
+    public bool OnlyStages { get; init; }
+
+    public string Name => OnlyStages ? RollbackSteps.Prefill : VolumesSteps.Fill;
+
+    public bool IsPreparation => OnlyStages;
 
     public bool RerunOnResume => true;
 
@@ -47,7 +52,7 @@ internal sealed class FillAction(
         await EachAsync(
             async (unit, stop) =>
             {
-                var results = await unit.RunAsync(StageAsync, stop);
+                var results = await unit.RunAsync(StageAsync, OnlyStages, stop);
                 foreach (var (claim, result) in unit.Claims.Zip(results))
                 {
                     filled[claim.Fill] = result;
@@ -55,11 +60,12 @@ internal sealed class FillAction(
             }
         );
 
-        return OutcomeOf(
+        var outcome = OutcomeOf(
             plan,
             new([.. filled.Values]) { Databases = [.. units.SelectMany(unit => unit.Databases)] },
             failures
         );
+        return OnlyStages ? StepOutcome.Of($"{HumanText.Count(filled.Count, "volume")} staged and checked") : outcome;
 
         async Task StageAsync(ClaimFill claim)
         {
@@ -80,6 +86,7 @@ internal sealed class FillAction(
         [
             .. from fill in volumes.Fills
             where !volumes.IsRebuild || context.Facts<BlockedClaims>(VolumesSteps.Block).Claims.Contains(fill.Claim)
+            where !OnlyStages || volumes.WhyStagedLate(fill.Snapshot.Name) is null
             group new ClaimFill(client, context, fill) by volumes.UnitOf(fill.Snapshot.Name) into claims
             select new UnitFill([.. claims], engines, context, tools.Clock),
         ];

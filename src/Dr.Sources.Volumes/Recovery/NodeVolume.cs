@@ -81,6 +81,14 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
             )
         ).Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
+    /// <summary>Removes the staged files of a run that will not be resumed.</summary>
+    public Task DiscardAsync(IHost host, CancellationToken cancellationToken) =>
+        host.RequireAsync(
+            $"remove the files that {run} has staged for {target.Snapshot.Name}",
+            HostCommand.Syncing(VolumeScripts.Discard, Parameters),
+            cancellationToken
+        );
+
     /// <summary>See <c>recovery-state.sh</c>.</summary>
     public async Task<(string State, StagedPaths Paths)> ReadRecoveryAsync(
         IHost host,

@@ -1,6 +1,7 @@
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
+using Dr.Modules.Restores;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
@@ -13,6 +14,9 @@ internal sealed class TargetCheck(HostSet hosts, TargetApi api, IReadOnlyList<Vo
 {
     private const string OverlapHint =
         "bind the claim to a volume with a directory of its own, or choose another node under volumes.nodes in the inventory";
+
+    /// <summary>The rollback that has yet to stop its application, whose pods and mounts are therefore allowed. Otherwise null.</summary>
+    public Rollback? BeforeStop { get; init; }
 
     /// <param name="targets">All on one host.</param>
     /// <returns>Warnings that do not prevent the restore.</returns>
@@ -35,7 +39,7 @@ internal sealed class TargetCheck(HostSet hosts, TargetApi api, IReadOnlyList<Vo
             var name = target.Claim ?? target.Snapshot.Name;
             // A pod that waits for a claim which is yet to be restored does not use it.
             var isBound = target.Claim is null || cluster!.Volumes.Any(volume => volume.Claim == name);
-            VolumesPlanner.RefuseUsed(name, isBound ? cluster?.Pods ?? [] : []);
+            VolumesPlanner.RefuseUsed(name, isBound && BeforeStop is null ? cluster?.Pods ?? [] : []);
             if (
                 cluster?.Volumes.FirstOrDefault(volume => volume.Volume == target.Volume)?.Claim is { } claim
                 && claim != name
@@ -77,10 +81,14 @@ internal sealed class TargetCheck(HostSet hosts, TargetApi api, IReadOnlyList<Vo
                 && ((cluster!.NodeOf(volume, earlier) ?? host) == host || cluster.NodesUsing(volume).Contains(host))
             select new DirectoryUser($"the volume {volume.Name}", volume.Path!, volume.Volume, volume.Claim is null),
             .. from pod in cluster?.Pods ?? []
-            where pod.Node == host
+            where pod.Node == host && !WillStop(pod, plan)
             from path in pod.HostPaths
             select new DirectoryUser($"the pod {pod.Name}", path, null),
         ];
+
+    private bool WillStop(ClusterPod pod, VolumesRestorePlan plan) =>
+        pod.Name.Split('/')[0] == BeforeStop?.Namespace
+        && (BeforeStop.Release is null || plan.Targets.Any(target => pod.Claims.Contains(target.Claim)));
 
     private static bool Conflicts(VolumeTarget target, DirectoryUser user, NodeDirectories node)
     {
@@ -101,7 +109,7 @@ internal sealed class TargetCheck(HostSet hosts, TargetApi api, IReadOnlyList<Vo
     }
 
     // A mount would follow the old data when that is renamed. If the volume itself is a mount point, only its entries are renamed.
-    private static void RefuseMounts(VolumeTarget target, NodeDirectories node)
+    private void RefuseMounts(VolumeTarget target, NodeDirectories node)
     {
         var path = node.Directories[target.Path].Resolved;
         var location = node.LocationOf(target.Path);
@@ -116,7 +124,12 @@ internal sealed class TargetCheck(HostSet hosts, TargetApi api, IReadOnlyList<Vo
                     "unmount it and restore the volume; then move the restored files of that directory onto the disk, and mount it again"
                 );
             }
-            if (NodeDirectories.IsWithin(mount.Location, location) && !(isMountPoint && mount.Location == location))
+            var endsWithPod = BeforeStop is not null && KubeletMounts.IsOfPod(mount.Point);
+            if (
+                NodeDirectories.IsWithin(mount.Location, location)
+                && !endsWithPod
+                && !(isMountPoint && mount.Location == location)
+            )
             {
                 throw Refusal(
                     target,

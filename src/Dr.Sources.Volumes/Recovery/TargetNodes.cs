@@ -50,6 +50,23 @@ internal sealed class TargetNodes(
         inventory.RequiredVolumes.HelperImage
         ?? await PauseImage.FindAsync(cluster, Allowed, async node => (await OnAsync(node)).Host, cancellationToken);
 
+    /// <summary>Where the files of a volume are now.</summary>
+    /// <returns>Null unless a pod has it mounted.</returns>
+    public async Task<(IHost Host, string Path)?> FindMountAsync(string claim)
+    {
+        var volume = cluster.Volumes.FirstOrDefault(volume => volume.Claim == claim);
+        foreach (var node in volume is null ? [] : cluster.NodesUsing(volume))
+        {
+            var (host, _) = await OnAsync(node);
+            if ((await KubeletMounts.ReadAsync(host, null, cancellationToken)).Find(volume!.Volume, null) is { } path)
+            {
+                return (host, path);
+            }
+        }
+
+        return null;
+    }
+
     private Task<(IHost Host, string Folder)> OnAsync(string node) =>
         _nodes.GetOrAdd(node, _ => new(() => LogInAsync(node))).Value;
 

@@ -22,7 +22,11 @@ internal sealed class UnitFill(
 
     /// <param name="stage">Calls <see cref="ClaimFill.StageAsync"/>.</param>
     /// <exception cref="DrException">A claim has not got its files.</exception>
-    public async Task<FilledVolume[]> RunAsync(Func<ClaimFill, Task> stage, CancellationToken cancellationToken)
+    public async Task<FilledVolume[]> RunAsync(
+        Func<ClaimFill, Task> stage,
+        bool onlyStages,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
@@ -39,6 +43,11 @@ internal sealed class UnitFill(
                 [.. placed],
                 cancellationToken
             );
+            if (onlyStages)
+            {
+                return [.. claims.Select(claim => claim.Result)];
+            }
+
             // A pod may have started meanwhile, and then no member is replaced.
             await Task.WhenAll(claims.Select(claim => claim.RequireUnusedAsync(cancellationToken)));
             foreach (var claim in claims)

@@ -8,6 +8,7 @@ internal static class VolumeScripts
     public const string Staged = "staged";
     public const string Placed = "placed";
     public const string Kept = "kept";
+    public const string Recovered = "recovered";
 
     /// <summary>Prints a file below the directory <c>$1</c>. Folders do not count as data, because a kubelet creates one for each <c>subPath</c>.</summary>
     public const string FirstFile = """
@@ -19,6 +20,8 @@ internal static class VolumeScripts
         $"first_file() {{ {FirstFile}; }}\n" + EmbeddedScript.Read(typeof(VolumeScripts), "volume-places.sh");
 
     public static readonly string Stage = Places + EmbeddedScript.Read(typeof(VolumeScripts), "stage-volume.sh");
+
+    public static readonly string Discard = Places + "rm -rf -- \"$stage\"";
 
     public static readonly string Recovery = Places + EmbeddedScript.Read(typeof(VolumeScripts), "recovery-state.sh");
 

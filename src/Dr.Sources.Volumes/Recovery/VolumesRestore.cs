@@ -20,6 +20,15 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
 {
     public string Name => VolumesFacts.Source;
 
+    public async Task<RestoreSource> OpenAsync(
+        Inventory inventory,
+        RestoreSource source,
+        CancellationToken cancellationToken
+    ) =>
+        inventory.Rollback?.Undoes is { } run
+            ? await StoredPresent.OpenAsync(setup.RunsFolder, run, (RestoreSource.FromPoint)source, cancellationToken)
+            : source;
+
     public async Task<PreflightReport> PreflightAsync(
         Inventory inventory,
         RestoreSource? source,
@@ -82,27 +91,19 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
             ),
             _ => (plan, VolumesPlanner.ForRebuild(inventory, Chosen())),
         };
-        if (volumes is null)
+        plan = volumes is null ? plan : await AddCheckedAsync(plan, volumes, point, cancellationToken);
+        if (inventory.Rollback is not null)
         {
-            return plan;
+            return await new RollbackPlanner(tools, setup, ApiOf(plan.Inventory)).CompleteAsync(
+                plan,
+                point,
+                cancellationToken
+            );
         }
 
-        volumes = await CheckTargetsAsync(
-            volumes,
-            new TargetCheck(HostSet.Of(plan.Inventory, setup.Clock), ApiOf(plan.Inventory), captured),
-            cancellationToken
-        );
-        await RequireMeansAsync(inventory, volumes, cancellationToken);
-        volumes = await AddDatabasesAsync(plan, volumes, point, cancellationToken);
-        return plan.With([.. VolumesPlanner.Decisions(plan, volumes)], [.. VolumesSteps.For(plan, volumes)]) with
-        {
-            Volumes = volumes,
-            // Any other node may be down.
-            ChangedHosts =
-                plan.Steps.Any(step => step.Host is not null) || plan.Parts.Contains(RestoreParts.LoadBalancer)
-                    ? null
-                    : [.. volumes.Targets.Select(target => target.Host).Distinct()],
-        };
+        return plan.Volumes is { } planned
+            ? plan.With([.. VolumesPlanner.Decisions(plan, planned)], [.. VolumesSteps.For(plan, planned)])
+            : plan;
 
         IReadOnlyList<VolumeSnapshot> Chosen() => VolumeSelection.Choose(inventory.RequiredVolumes, captured);
     }
@@ -112,15 +113,20 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
         var hosts = HostSet.Of(plan.Inventory, setup.Clock);
         var point = (RestoreSource.FromPoint)source;
         var api = ApiOf(plan.Inventory);
-        var check = new TargetCheck(hosts, api, VolumesFacts.Of(point.Point.Manifest).Snapshots);
+        var backup = new RollbackBackup(tools, setup, api);
         return
         [
-            new StageAction(tools, hosts, point, check),
-            new PlaceAction(hosts, check),
+            new StageAction(tools, hosts, point, CheckOf(plan.Inventory, point, plan.Inventory.Rollback)),
+            new PlaceAction(hosts, CheckOf(plan.Inventory, point, beforeStop: null)),
             new MountsAction(hosts),
             new BlockAction(hosts, api),
             new RecoverAction(tools, engines, hosts, point),
             new FillAction(tools, engines, point, api),
+            new FillAction(tools, engines, point, api) { OnlyStages = true },
+            new DiscardAction(tools, setup, api),
+            new PrestoreAction(backup, api),
+            new StoreAction(backup, hosts, api),
+            new BackupAction(backup),
             new DatabasesAction(tools, engines, api),
             new MoveAction(VolumesSteps.Pin, api),
             new MoveAction(VolumesSteps.Finish, api),
@@ -144,6 +150,33 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
 
     private TargetApi ApiOf(Inventory inventory) => new(inventory, setup);
 
+    private TargetCheck CheckOf(Inventory inventory, RestoreSource.FromPoint point, Rollback? beforeStop) =>
+        new(HostSet.Of(inventory, setup.Clock), ApiOf(inventory), VolumesFacts.Of(point.Point.Manifest).Snapshots)
+        {
+            BeforeStop = beforeStop,
+        };
+
+    private async Task<RestorePlan> AddCheckedAsync(
+        RestorePlan plan,
+        VolumesRestorePlan volumes,
+        RestoreSource.FromPoint point,
+        CancellationToken cancellationToken
+    )
+    {
+        var inventory = plan.Inventory;
+        volumes = await CheckTargetsAsync(volumes, CheckOf(inventory, point, inventory.Rollback), cancellationToken);
+        await RequireMeansAsync(inventory, volumes, cancellationToken);
+        return plan with
+        {
+            Volumes = await AddDatabasesAsync(plan, volumes, point, cancellationToken),
+            // Any other node may be down.
+            ChangedHosts =
+                plan.Steps.Any(step => step.Host is not null) || plan.Parts.Contains(RestoreParts.LoadBalancer)
+                    ? null
+                    : [.. volumes.Targets.Select(target => target.Host).Distinct()],
+        };
+    }
+
     private async Task<VolumesRestorePlan> AddDatabasesAsync(
         RestorePlan plan,
         VolumesRestorePlan volumes,
@@ -155,13 +188,19 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
         IEnumerable<VolumeSnapshot> newer = [];
         if (volumes.Destinations().Any() && await ListAsync(stored.Catalog, cancellationToken) is { } listing)
         {
-            volumes = FailedDatabases.Mark(volumes, listing, stored.Point);
+            // The snapshots of an undo are not those that a proof has checked.
+            volumes = plan.Inventory.Rollback?.Undoes is null
+                ? FailedDatabases.Mark(volumes, listing, stored.Point)
+                : volumes;
             newer = listing
                 .Points.TakeWhile(entry => entry.Point.Id > stored.Point.Id)
                 .SelectMany(entry => VolumesFacts.Of(entry.Point.Manifest).Snapshots);
         }
 
-        var planner = new DatabasePlanner(engines, new(tools, source, null, cancellationToken), setup, source, volumes);
+        var planner = new DatabasePlanner(engines, new(tools, source, null, cancellationToken), setup, source, volumes)
+        {
+            LaterClaims = plan.LaterClaims,
+        };
         return await planner.AddAsync(newer, ApiOf(plan.Inventory), cancellationToken);
     }
 

@@ -52,7 +52,9 @@ fi
   umask 022
   mkdir -p "${stage%/*}/" || exit 1
   umask 077
-  mkdir -p "$stage"
+  mkdir -p "$stage/files" || exit 1
+  # The backup tool of a running database may fail on an entry of its data directory that it cannot list. The files stay private.
+  [ -z "$mounted" ] || chmod 755 "$stage" || true
 ) || exit 1
 
 # restic fails if it cannot set an attribute, or cannot remove one that the file system adds, such as system.nfs4_acl. It is then run

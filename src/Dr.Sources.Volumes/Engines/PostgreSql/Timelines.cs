@@ -18,7 +18,7 @@ internal static class Timelines
         var plan = database.Plan;
         var recorded = Math.Max(plan.LastTimeline, histories.Max(history => history.Restored));
         var present = histories.Select(history => history.Present).ToList();
-        var hasAll = present.Count == plan.Servers.Count && plan.OtherMembers is null;
+        var hasAll = present.Count == plan.Servers.Count && plan.OtherMembers is null && !plan.MayFailOver;
         return Choose(recorded, hasAll ? present : [.. present, 0], database.Now - plan.LastSeen);
     }
 

@@ -1,0 +1,40 @@
+using Dr.Modules.Restores;
+using Dr.Recovery.Running;
+using Dr.Sources.Volumes.Capture;
+using Dr.Sources.Volumes.Planning;
+
+namespace Dr.Sources.Volumes.Recovery;
+
+/// <summary>Backs up an application before a rollback stops it. That shortens the downtime, and finds a broken repository in time.</summary>
+internal sealed class PrestoreAction(RollbackBackup backup, TargetApi api) : IStepAction
+{
+    public string Name => RollbackSteps.Prestore;
+
+    public bool RerunOnResume => true;
+
+    public bool IsPreparation => true;
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        var claims = context.Plan.ClaimsToStore();
+        var cluster = await api.ReadClusterAsync(cancellationToken);
+        if (
+            context.HadStarted(StoredClaims.Step)
+            || !cluster.Pods.Any(pod => !pod.IsHelper && pod.Claims.Intersect(claims).Any())
+        )
+        {
+            return context.Before ?? StepOutcome.Of("not needed: no pod uses the volumes");
+        }
+
+        // A hook or a database that the mistake has broken is no obstacle once the pods are gone.
+        var capture = await backup.RunAsync(context, new(claims), cancellationToken);
+        RollbackBackup.RequireRepository(capture);
+        var unreadable = capture
+            .Snapshots()
+            .Where(snapshot => snapshot is { IsStale: false, IsIncomplete: true })
+            .IntersectBy(context.Plan.ReplacedClaims().Select(claim => claim.Name), snapshot => snapshot.Name);
+        return unreadable.FirstOrDefault() is { } first
+            ? throw StoreAction.Refusal(capture, first.Name)
+            : StepOutcome.Of(NamespaceBackups.Describe(capture));
+    }
+}

@@ -1,0 +1,131 @@
+using System.Runtime.ExceptionServices;
+using Dr.Errors;
+using Dr.Findings;
+using Dr.Modules.Restores;
+using Dr.Modules.Sources;
+using Dr.Recovery.Running;
+using Dr.Runs;
+using Dr.Sources.Volumes.Capture;
+using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Planning;
+using Dr.Sources.Volumes.Restic;
+
+namespace Dr.Sources.Volumes.Recovery;
+
+/// <summary>Captures the namespace of a rollback, as <c>dr-service backup --namespace</c> does.</summary>
+internal sealed class RollbackBackup(VolumeTools tools, RestoreSetup setup, TargetApi api)
+{
+    // The volumes exist, so they mount soon or are lost.
+    private static readonly TimeSpan s_mounting = TimeSpan.FromMinutes(2);
+
+    /// <summary>Stands for the state directory, in which files of another user would disable the service's cache.</summary>
+    public static string CacheIn(StepContext context) => Path.Combine(context.Folder, "cache");
+
+    /// <summary>Why a capture does not have all files of a claim.</summary>
+    public static (string Message, string Hint) ProblemOf(NamespaceCapture capture, string claim) =>
+        capture.AllFindings().FirstOrDefault(finding => finding.Subject == claim && finding.IsDegrading) is { } cause
+            ? (cause.Message, cause.Hint)
+            : ("it was written to or replaced meanwhile", "stop the process that writes to it");
+
+    /// <exception cref="DrException">Nothing that the capture has written can be relied on.</exception>
+    public static void RequireRepository(NamespaceCapture capture)
+    {
+        if (capture.Failure is { } failure and not SourceUnavailableException)
+        {
+            ExceptionDispatchInfo.Throw(failure);
+        }
+
+        if (capture.Findings.FirstOrDefault(finding => finding.Code == Codes.Volumes.Damaged) is { } damage)
+        {
+            throw new IntegrityException($"cannot store the present files: {damage.Message}", damage.Hint);
+        }
+    }
+
+    public async Task<NamespaceCapture> RunAsync(
+        StepContext context,
+        BackupScope scope,
+        CancellationToken cancellationToken
+    )
+    {
+        using var client = await api.ConnectAsync(cancellationToken);
+        var cluster = await ClusterStorage.ReadAsync(client, needsNodes: true, cancellationToken);
+        var mounts = new ClaimMounts(client, context, new(tools, context.Plan.Inventory, cluster, cancellationToken));
+        var idle = cluster
+            .Volumes.Where(volume =>
+                volume.MountedType is not null
+                && scope.Claims.Contains(volume.Name)
+                && cluster.PodsOf(volume).All(pod => pod.IsHelper)
+            )
+            .ToList();
+        try
+        {
+            await Task.WhenAll(idle.Select(MountAsync));
+            var backup = ContextOf(context, scope, idle.ConvertAll(volume => mounts.PodOf(volume.Name).Name));
+            return (
+                await new ManualCaptures(backup).RunAsync(
+                    [context.Plan.Inventory.Rollback!.Namespace],
+                    cancellationToken
+                )
+            )[0];
+        }
+        finally
+        {
+            var toFill = context.Ended.ContainsKey(VolumesSteps.Fill) ? [] : context.Plan.Volumes?.Fills ?? [];
+            var done = idle.Select(volume => volume.Name).Except(toFill.Select(fill => fill.Claim));
+            await Task.WhenAll(done.Select(claim => mounts.PodOf(claim).RemoveAsync(cancellationToken)));
+        }
+
+        async Task MountAsync(ClusterVolume volume)
+        {
+            try
+            {
+                var node = cluster.Nodes.GetValueOrDefault(cluster.NodeOf(volume, null) ?? "");
+                await mounts.MountAsync(volume.Name, node, s_mounting, cancellationToken);
+            }
+            catch (TimeoutException exception)
+            {
+                // The capture reports the volume as not copied, and has the others.
+                context.Report($"{volume.Name} was not mounted: {exception.Message}");
+            }
+        }
+    }
+
+    private SourceContext ContextOf(StepContext context, BackupScope scope, List<string> pods)
+    {
+        var backup = setup.OpenBackup!(context.Plan.Inventory.Cluster);
+        return backup with
+        {
+            Configured =
+            [
+                .. backup.Configured.Select(source =>
+                    source is VolumeOptions options
+                        ? options with
+                        {
+                            OwnPods = pods,
+                            Only = scope.SkipsOthers ? scope.Claims : null,
+                        }
+                        : source
+                ),
+            ],
+            Accepted = scope.IsAccepted ? [.. scope.Claims.Select(claim => $"{VolumesFacts.Source}:{claim}")] : [],
+            State = CacheIn(context),
+            Progress = new StepProgress(context),
+        };
+    }
+
+    private sealed class StepProgress(StepContext context) : IProgress<RunEvent>
+    {
+        public void Report(RunEvent value) => context.Report($"{value.Step}: {value.Text}");
+    }
+}
+
+/// <param name="Claims">Those that the capture is for. They are mounted if no pod uses them.</param>
+internal sealed record BackupScope(IReadOnlyList<string> Claims)
+{
+    /// <summary>The application is down, and must not wait for the other claims of its namespace.</summary>
+    public bool SkipsOthers { get; init; }
+
+    /// <summary>Their state is intended, even if they have lost their files.</summary>
+    public bool IsAccepted { get; init; }
+}

@@ -1,0 +1,243 @@
+using Dr.Errors;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Restores;
+using Dr.Modules.Sources;
+using Dr.Recovery;
+using Dr.Sources.Volumes.Capture;
+using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Planning;
+using Dr.Sources.Volumes.Restic;
+using Dr.Stores;
+
+namespace Dr.Sources.Volumes.Recovery;
+
+/// <summary>Makes the plan of a restore of volumes that of a rollback, or refuses one that could not finish or be undone.</summary>
+internal sealed class RollbackPlanner(VolumeTools tools, RestoreSetup setup, TargetApi api)
+{
+    private const string NoFiles = "add --no-files to leave all files as they are";
+
+    public async Task<RestorePlan> CompleteAsync(
+        RestorePlan plan,
+        RestoreSource.FromPoint source,
+        CancellationToken cancellationToken
+    )
+    {
+        if (plan.Volumes?.Skipped is [var skipped, ..])
+        {
+            throw new DrException(ErrorCode.Failed, skipped.Message, $"{skipped.Hint}; or {NoFiles}");
+        }
+
+        plan = plan with { Claims = plan.Claims ?? [], LaterClaims = plan.LaterClaims ?? [] };
+        if (plan is { Claims: [], LaterClaims: [] })
+        {
+            return plan;
+        }
+
+        var backup = setup.OpenBackup!(plan.Inventory.Cluster);
+        var cluster = await api.ReadClusterAsync(cancellationToken);
+        var protectedClaims = await ListProtectedAsync(backup, cluster, cancellationToken);
+        plan = plan with
+        {
+            LaterClaims =
+            [
+                .. plan.LaterClaims!.Select(claim => claim with { IsStored = protectedClaims.Contains(claim.Name) }),
+            ],
+        };
+        // An undo restores all that its run has replaced.
+        if (plan.Inventory.Rollback!.Undoes is null)
+        {
+            RequireFiles(plan, protectedClaims);
+            RequireWholeDatabases(plan, VolumesFacts.Of(source.Point.Manifest));
+        }
+
+        RequireStorable(plan, cluster, protectedClaims);
+        await RequireWriteAccessAsync(plan, backup.RequiredStorage, cancellationToken);
+        return RollbackSteps.Add(
+            plan.Volumes is null ? plan : await InspectNodesAsync(plan, cluster, cancellationToken)
+        );
+    }
+
+    // By uid, because dr.yaml may describe another cluster than the target.
+    private static async Task<HashSet<string>> ListProtectedAsync(
+        SourceContext backup,
+        ClusterStorage cluster,
+        CancellationToken cancellationToken
+    )
+    {
+        if (!backup.Sources.Contains(VolumesFacts.Source))
+        {
+            return [];
+        }
+
+        using var backups = new NamespaceBackups(backup.Clock);
+        var uids = (await backups.SurveyAsync(backup, cancellationToken)).Wanted.Select(wanted => wanted.Volume.Uid);
+        return [.. cluster.Volumes.IntersectBy(uids, volume => volume.Uid).Select(volume => volume.Name)];
+    }
+
+    private static void RequireFiles(RestorePlan plan, HashSet<string> protectedClaims)
+    {
+        if (
+            plan.Claims!.FirstOrDefault(claim => !claim.HasFiles && protectedClaims.Contains(claim.Name)) is { } lacking
+        )
+        {
+            throw Refusal(
+                lacking.Name,
+                "the chosen state has no backup of its files",
+                "choose another moment or point"
+            );
+        }
+    }
+
+    private static void RequireWholeDatabases(RestorePlan plan, VolumesFacts facts)
+    {
+        var restored = plan.Volumes?.Destinations().Select(target => target.Snapshot).ToList() ?? [];
+        var databases = plan.Volumes?.Databases ?? [];
+        var needed = restored.SelectMany(facts.CompanionsOf).Concat(databases.SelectMany(database => database.Volumes));
+        if (needed.Except(restored.Select(snapshot => snapshot.Name)).FirstOrDefault() is { } left)
+        {
+            throw Refusal(
+                $"{plan.Inventory.Rollback}",
+                $"its database also has files on {left}, which would not be set back",
+                "roll back the whole namespace, to a state that has all claims of the database"
+            );
+        }
+
+        if (databases.FirstOrDefault(database => database.NewerMember is not null) is { } torn)
+        {
+            throw Refusal(
+                torn.Name,
+                $"its backup is older than that of its member {torn.NewerMember}",
+                "choose another moment or point"
+            );
+        }
+    }
+
+    private static void RequireStorable(RestorePlan plan, ClusterStorage cluster, HashSet<string> protectedClaims)
+    {
+        if (plan.ReplacedClaims().Find(claim => !protectedClaims.Contains(claim.Name)) is { } unprotected)
+        {
+            throw Refusal(
+                unprotected.Name,
+                "dr.yaml does not protect its volume, so its present files cannot be stored",
+                "select it under volumes in dr.yaml"
+            );
+        }
+
+        // The helper pods of another restore do not stop with the application.
+        var helpers = cluster
+            .Pods.Where(pod =>
+                !pod.IsEnding && pod.Name.Contains($"/{ClusterStorage.HelperPrefix}", StringComparison.Ordinal)
+            )
+            .Where(pod => plan.Inventory.Rollback!.Undoes is not { } undone || !ClaimMounts.IsHelperOf(undone, pod));
+        plan.ClaimsToStore().ForEach(claim => VolumesPlanner.RefuseUsed(claim, helpers));
+    }
+
+    private async Task RequireWriteAccessAsync(
+        RestorePlan plan,
+        SourceStorage storage,
+        CancellationToken cancellationToken
+    )
+    {
+        if (plan.ClaimsToStore().Count == 0)
+        {
+            return;
+        }
+
+        var rollback = plan.Inventory.Rollback!;
+        if (storage.IsCopy)
+        {
+            throw Refusal($"{rollback}", "its present files cannot be stored in a copy of the store", "remove --store");
+        }
+
+        await tools.RequireAsync(cancellationToken);
+        try
+        {
+            storage.Sign([]);
+            await using var lease = await storage
+                .Leases.For($"rollbacks/{rollback.Namespace}")
+                .AcquireAsync("plan of a rollback", cancellationToken);
+        }
+        catch (DrException exception) when (exception is KeyException or StoreException)
+        {
+            throw new DrException(
+                exception.Code,
+                $"cannot store the present files of {rollback}: {exception.Message}",
+                $"run the rollback with the signing key and the store account of dr-service; or {NoFiles}",
+                exception
+            );
+        }
+    }
+
+    /// <summary>Checks the free space, and marks the volumes that cannot be staged while the application runs.</summary>
+    private async Task<RestorePlan> InspectNodesAsync(
+        RestorePlan plan,
+        ClusterStorage cluster,
+        CancellationToken cancellationToken
+    )
+    {
+        var hosts = HostSet.Of(plan.Inventory, setup.Clock);
+        var space = new StagingSpace();
+        foreach (var target in plan.RequiredVolumes.Targets)
+        {
+            await space.AddAsync(target.Snapshot, hosts[target.Host], target.Path, cancellationToken);
+        }
+
+        var nodes = new TargetNodes(tools, plan.Inventory, cluster, cancellationToken);
+        var fills = new List<VolumeFill>();
+        foreach (var fill in plan.RequiredVolumes.Fills)
+        {
+            var why = fill.Mode == FillMode.ExistingClaim ? WhyExclusive(fill.Claim, cluster) : null;
+            if (await nodes.FindMountAsync(fill.Claim) is var (host, path))
+            {
+                await space.AddAsync(fill.Snapshot, host, path, cancellationToken);
+                var selinux = await host.RunAsync(
+                    new HostCommand(["cat", "/sys/fs/selinux/enforce"]),
+                    cancellationToken
+                );
+                why ??=
+                    selinux.Output.Trim() == "1"
+                        ? $"SELinux on {host.Name} would relabel {fill.Claim} for a second pod"
+                        : null;
+            }
+
+            fills.Add(
+                fill with
+                {
+                    WhyExclusive = why,
+                    Replaces = fill.Replaces || fill.Mode == FillMode.ExistingClaim,
+                }
+            );
+        }
+
+        return plan with
+        {
+            Volumes = plan.RequiredVolumes with { Fills = fills },
+        };
+    }
+
+    private static string? WhyExclusive(string claim, ClusterStorage cluster)
+    {
+        var users = cluster.Pods.Where(pod => !pod.IsHelper && pod.Claims.Contains(claim)).ToList();
+        if (
+            users.Count > 0
+            && cluster
+                .Claims.GetValueOrDefault(claim)
+                .ListAt("spec", "accessModes")
+                .Any(mode => mode.AsText() == "ReadWriteOncePod")
+        )
+        {
+            return $"{claim} is ReadWriteOncePod";
+        }
+
+        return
+            users.Find(pod => cluster.Nodes.TryGetValue(pod.Node ?? "", out var node) && !NodeRules.IsUsable(node))
+                is { } user
+            ? $"{user.Node} accepts no helper pod for {claim}"
+            : null;
+    }
+
+    private static DrException Refusal(string what, string why, string hint) =>
+        new(ErrorCode.Failed, $"cannot roll back {what}: {why}", $"{hint}; or {NoFiles}");
+}

@@ -1,0 +1,94 @@
+using Dr.Errors;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.Wording;
+using Dr.Modules.Restores;
+using Dr.Recovery;
+using Dr.Recovery.Running;
+using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Planning;
+
+namespace Dr.Sources.Volumes.Recovery;
+
+/// <summary>Stores the files that a rollback is about to replace or delete, while no pod uses them.</summary>
+internal sealed class StoreAction(RollbackBackup backup, HostSet hosts, TargetApi api) : IStepAction
+{
+    public string Name => StoredClaims.Step;
+
+    // The application may have run since.
+    public bool RerunOnResume => true;
+
+    public static DrException Refusal(NamespaceCapture capture, string claim)
+    {
+        var (message, hint) = RollbackBackup.ProblemOf(capture, claim);
+        return new(
+            ErrorCode.Failed,
+            $"will not replace the files of {claim}, because they cannot be stored: {message}",
+            hint
+        );
+    }
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        var plan = context.Plan;
+        if (RollbackSteps.HasExchangeBegun(plan, context.Earlier))
+        {
+            return context.Before!;
+        }
+
+        var claims = plan.ClaimsToStore();
+        var cluster = await api.ReadClusterAsync(cancellationToken);
+        claims.ForEach(claim => VolumesPlanner.RefuseUsed(claim, cluster.Pods.Where(pod => !pod.IsHelper)));
+        var capture = await backup.RunAsync(context, new(claims) { SkipsOthers = true }, cancellationToken);
+        RollbackBackup.RequireRepository(capture);
+        var stored = CompleteSnapshots(plan, capture);
+        foreach (var claim in plan.ReplacedClaims())
+        {
+            if (
+                !stored.Exists(snapshot => snapshot.Volume == claim.Volume)
+                && !await IsMissingAsync(plan, claim, cancellationToken)
+            )
+            {
+                throw Refusal(capture, claim.Name);
+            }
+        }
+
+        return StepOutcome.With(
+            $"{HumanText.Count(stored.Count, "volume")} stored, {HumanText.Size(stored.Sum(snapshot => snapshot.AddedBytes))} added",
+            new StoredPresent(stored),
+            []
+        );
+    }
+
+    // A claim in an abnormal state is not deleted: its files may be on a disk that is not mounted.
+    private static List<VolumeSnapshot> CompleteSnapshots(RestorePlan plan, NamespaceCapture capture) =>
+        [
+            .. from volume in capture.Volumes.IntersectBy(plan.ClaimsToStore(), volume => volume.Name)
+            let isReplaced = plan.ReplacedClaims().Exists(claim => claim.Name == volume.Name)
+            let snapshot = (isReplaced ? volume.Unaccepted : null) ?? volume.Snapshot
+            where
+                snapshot
+                    is {
+                        IsStale: false,
+                        IsIncomplete: false,
+                        Consistency: Consistency.Unchanged or Consistency.Converged
+                    }
+            select snapshot with
+            {
+                Name = volume.Name,
+                SealedPassword = capture.SealedPassword,
+            },
+        ];
+
+    /// <summary>Whether the directory of a volume does not exist, so that there is nothing to store.</summary>
+    private async Task<bool> IsMissingAsync(RestorePlan plan, PlannedClaim claim, CancellationToken cancellationToken)
+    {
+        if (plan.RequiredVolumes.Targets.FirstOrDefault(target => target.Claim == claim.Name) is not { } directory)
+        {
+            return false;
+        }
+
+        var node = await NodeDirectories.ReadAsync(hosts[directory.Host], [directory.Path], cancellationToken);
+        return node.Directories[directory.Path].Id.Length == 0;
+    }
+}
