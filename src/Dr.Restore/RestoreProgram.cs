@@ -44,6 +44,7 @@ internal static class RestoreProgram
             new DiffCommand(environment),
             new HistoryCommand(environment),
             new RestoreCommand(environment),
+            new RollbackCommand(environment),
             new VerifyCommand(environment),
             new FetchCommand(environment),
             new InventoryCommand(environment),

@@ -104,9 +104,12 @@ public sealed class PointReader(IObjectReader reader, StoreLayout layout, IReadO
     /// <exception cref="KeyException">No identity matches.</exception>
     public string OpenSecret(byte[] encrypted)
     {
-        using var plain = new StreamReader(AgeStage.ForOpening(identities).Open(new MemoryStream(encrypted)));
+        using var plain = new StreamReader(Decrypt(new MemoryStream(encrypted)));
         return plain.ReadToEnd();
     }
+
+    /// <summary>Decrypts a file that is not part of a point.</summary>
+    public Stream Decrypt(Stream encrypted) => AgeStage.ForOpening(identities).Open(encrypted);
 
     /// <summary>Opens one sealed object and compares what is expected of it.</summary>
     internal async Task OpenObjectAsync(

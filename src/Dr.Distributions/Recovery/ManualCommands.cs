@@ -1,5 +1,6 @@
 using Dr.Distributions.Model;
 using Dr.Distributions.Planning;
+using Dr.Infrastructure.Hosts;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
@@ -36,7 +37,7 @@ internal sealed class ManualCommands(
         var start = $"systemctl enable --now {(isWaiting ? "" : "--no-block ")}{setup.Unit}";
         // The last option overrides snapshots in S3.
         var reset =
-            $"{Quote(prepared[host.Name].Program)} server --cluster-reset --cluster-reset-restore-path={Quote(DistributionSteps.StagedFile(plan))} --etcd-s3=false";
+            $"{SshCommandLine.QuoteIfNeeded(prepared[host.Name].Program)} server --cluster-reset --cluster-reset-restore-path={SshCommandLine.QuoteIfNeeded(DistributionSteps.StagedFile(plan))} --etcd-s3=false";
         return session.Cluster.Datastore == Datastore.Sqlite
             ? new(host.Name, host.Address, "Its database is in place.", [start])
             : new(
@@ -72,8 +73,8 @@ internal sealed class ManualCommands(
         var data = session.SetupOf(api).Settings.DataDirectory;
         var kubectl =
             session.Distribution == Distribution.K3s
-                ? $"{Quote(prepared[api.Name].Program)} kubectl"
-                : Quote($"{data}/bin/kubectl");
+                ? $"{SshCommandLine.QuoteIfNeeded(prepared[api.Name].Program)} kubectl"
+                : SshCommandLine.QuoteIfNeeded($"{data}/bin/kubectl");
         var secrets = prepared
             .Where(host => host.Value.LacksPassword)
             .Select(host => $"{host.Key}.node-password.{name}")
@@ -87,14 +88,9 @@ internal sealed class ManualCommands(
                     api.Address,
                     "The point lacks the passwords of these nodes, so the cluster would reject them.",
                     [
-                        $"{kubectl} --kubeconfig {Quote($"{data}/server/cred/admin.kubeconfig")} -n kube-system delete secret --ignore-not-found {string.Join(' ', secrets)}",
+                        $"{kubectl} --kubeconfig {SshCommandLine.QuoteIfNeeded($"{data}/server/cred/admin.kubeconfig")} -n kube-system delete secret --ignore-not-found {string.Join(' ', secrets)}",
                     ]
                 ),
             ];
     }
-
-    private static string Quote(string text) =>
-        text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '/' or '.' or '-' or '_')
-            ? text
-            : $"'{text.Replace("'", "'\\''", StringComparison.Ordinal)}'";
 }

@@ -5,7 +5,8 @@ using Dr.Sources.Kubernetes.Planning;
 namespace Dr.History.Undo;
 
 /// <summary>What a rollback needs from the history of a namespace, and of the objects that its Helm releases have elsewhere.</summary>
-internal sealed class ApplicationHistory(Timeline timeline, string space)
+/// <param name="order">Of the first change that is taken back.</param>
+internal sealed class ApplicationHistory(Timeline timeline, string space, int order)
 {
     private readonly List<string> _keys =
     [
@@ -18,8 +19,8 @@ internal sealed class ApplicationHistory(Timeline timeline, string space)
     public static bool IsHelmRecord(ObjectState state) =>
         state.Name.Name.StartsWith("sh.helm.release.", StringComparison.Ordinal);
 
-    /// <summary>Gives the choice exactly the objects that existed before a change. The others are no loss.</summary>
-    public void SetTo(int order, ObjectChoice choice)
+    /// <summary>Gives the choice exactly the objects that existed then. The others are no loss.</summary>
+    public void Restrict(ObjectChoice choice)
     {
         foreach (var key in _keys)
         {
@@ -50,6 +51,7 @@ internal sealed class ApplicationHistory(Timeline timeline, string space)
             let change = new ImageChange(
                 $"{pair.Second.Name}",
                 pair.Second.Time,
+                pair.Second.Order < order,
                 ImagesOf(pair.First),
                 ImagesOf(pair.Second)
             )

@@ -179,9 +179,9 @@ public sealed class ObjectResolution : IDisposable
         }
 
         var application = _request.Rollback is { } rollback
-            ? new ApplicationHistory(timeline, rollback.Namespace)
+            ? new ApplicationHistory(timeline, rollback.Namespace, timeline.OrderAfter(end, source.Point.Id))
             : null;
-        application?.SetTo(timeline.OrderAfter(end, source.Point.Id), choice);
+        application?.Restrict(choice);
         await new Dependencies(timeline, choice, _decoder, _isCurrent, IsCopy).AddAsync(cancellationToken);
         return new ResolvedList(choice, _decoder, _names, IsCopy).Create() with
         {

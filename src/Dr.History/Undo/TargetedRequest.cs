@@ -40,6 +40,10 @@ public sealed record TargetedRequest(ItemRequest Options, StateRequest State)
     private ObjectSelection? Selection =>
         Options.Names[RestoreParts.Objects].ToList() is [_, ..] entries ? new([], entries) : null;
 
+    /// <summary>The parts to plan. Without volumes in the point, the plan names the claims that get no files.</summary>
+    public IReadOnlyList<string> PartsIn(RestoreSource source) =>
+        [.. Parts.Where(part => source.Holds.Contains(part) || Items.Any(item => item.Part == part))];
+
     /// <exception cref="DrException">The request cannot work (<see cref="ErrorCode.Usage"/>).</exception>
     public Inventory ToInventory(ClusterName cluster, IReadOnlyList<ISourceModule> modules)
     {

@@ -134,4 +134,10 @@ public sealed class SshCommandLine(string name, SshAccess access, string program
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..12];
 
     public static string Quote(string text) => $"'{text.Replace("'", "'\\''", StringComparison.Ordinal)}'";
+
+    /// <summary>The same for a command that is shown to the user.</summary>
+    public static string QuoteIfNeeded(string text) =>
+        text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '/' or '.' or '-' or '_')
+            ? text
+            : Quote(text);
 }

@@ -129,10 +129,20 @@ public sealed class ApiClient : IDisposable
         ObjectName name,
         ReadOnlyMemory<byte> body,
         CancellationToken cancellationToken,
-        JsonObject? existing = null
+        JsonObject? existing = null,
+        ApiWrite? how = null
     ) =>
         AnswerAsync(
-            Write(HttpMethod.Put, $"replace {name}", ApiPath.Of(name), body, new() { Existing = existing }),
+            Write(
+                HttpMethod.Put,
+                $"replace {name}",
+                ApiPath.Of(name),
+                body,
+                (how ?? ApiWrite.Plain) with
+                {
+                    Existing = existing,
+                }
+            ),
             cancellationToken
         );
 

@@ -17,6 +17,8 @@ public static class RestoreReports
             Run = plan.Run,
             Cluster = plan.Inventory.Cluster,
             Origin = plan.Origin,
+            Undo = plan.Inventory.Rollback?.UndoOf(plan.Run),
+            Undoes = plan.Inventory.Rollback?.Undoes,
 
             Steps =
             [

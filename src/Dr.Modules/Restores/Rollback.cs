@@ -51,6 +51,23 @@ public static class RollbackSections
         }
     }
 
+    extension(RestoreReport report)
+    {
+        /// <summary>After a rollback: the command that returns to the state before it. Otherwise null.</summary>
+        public string? Undo
+        {
+            get => report.Section<string>("undo");
+            set => report.SetSection("undo", value);
+        }
+
+        /// <inheritdoc cref="Rollback.Undoes"/>
+        public RunId? Undoes
+        {
+            get => report.Section<RunId?>("undoes");
+            set => report.SetSection("undoes", value);
+        }
+    }
+
     extension(RestorePlan plan)
     {
         /// <summary>Null unless the run is a rollback.</summary>

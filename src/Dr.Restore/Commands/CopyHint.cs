@@ -156,6 +156,7 @@ internal static class CopyHint
     /// <returns>Null if the command reads a file or the members of a cluster instead of a point.</returns>
     private static string? PointOf(Invocation invocation) =>
         invocation.Command is RestoreCommand restore ? restore.PointOf(invocation)
+        : invocation.Command is RollbackCommand rollback ? rollback.PointOf(invocation)
         : invocation.Command is ListCommand or ResumeCommand or HistoryCommand ? PointSelector.Latest
         : invocation
             .Command.Arguments.OfType<Argument<string>>()

@@ -9,6 +9,8 @@ using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Segments;
+using Dr.Sources.Kubernetes.Recovery;
+using Dr.Sources.Kubernetes.Rollbacks;
 using Dr.Sources.Volumes.Format;
 
 namespace Dr.Restore.Commands;
@@ -25,7 +27,7 @@ internal sealed class RequestResolution(
     private StateChoice? _state;
     private Dictionary<ItemPath, HistoryChange?> _deletions = [];
 
-    public async Task<(TargetedRequest Request, RestoreSource Source)> ResolveAsync(
+    public async Task<(TargetedRequest Request, RestoreSource.FromPoint Source)> ResolveAsync(
         TargetedRequest request,
         CancellationToken cancellationToken
     )
@@ -50,6 +52,29 @@ internal sealed class RequestResolution(
             IsExactMoment = source.IsExactMoment && request.State.Moment is not null,
         };
         return (resolved, source with { Lacking = [.. source.Lacking, .. ClaimsWithoutObjects(request, source)] });
+    }
+
+    /// <summary>For the state that an earlier rollback has saved. The point provides only its keys and the facts of the cluster.</summary>
+    public async Task<(TargetedRequest Request, RestoreSource.FromPoint Source)> ResolveUndoAsync(
+        TargetedRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        var (earlier, file) = RollbackRuns.FindUndone(composition.RunsFolder, request.Rollback!, cluster.Name);
+        var withFiles = request.WithFiles && earlier.WithFiles;
+        request = request with
+        {
+            State = new(PointSelector.Latest),
+            WithFiles = withFiles,
+            Rollback = request.Rollback! with { WithFiles = withFiles },
+        };
+        var latest = await OpenAsync(request, null, cancellationToken);
+        var source = new RestoreSource.FromPoint(latest.Point, latest.Reader)
+        {
+            Catalog = latest.Catalog,
+            Sandbox = latest.Sandbox,
+        };
+        return (request with { Resolved = SavedObjects.Resolve(file, source) }, source);
     }
 
     private static RestoreSource.FromPoint WithExport(RestoreSource.FromPoint source)

@@ -70,7 +70,12 @@ internal static class RescueSupport
     {
         if (
             (
-                invocation.Command is RestoreCommand or HistoryCommand or DrillCommand or ResumeCommand
+                invocation.Command
+                    is RestoreCommand
+                        or RollbackCommand
+                        or HistoryCommand
+                        or DrillCommand
+                        or ResumeCommand
                 || invocation.Options.Any(option =>
                     option.Name is "--at" or "--at-revision" or "--with-secrets" && invocation.IsGiven(option)
                 )

@@ -60,17 +60,7 @@ internal sealed class RestoreCommand : DrCommand
         HelpName = "OLD=NEW",
     };
 
-    private readonly Option<string> _kubeconfig = new("--kubeconfig")
-    {
-        Description = "the target cluster's kubeconfig; default: as for kubectl",
-        HelpName = "FILE",
-    };
-
-    private readonly Option<string> _context = new("--context")
-    {
-        Description = "the context in it; default: the current one",
-        HelpName = "NAME",
-    };
+    private readonly TargetOptions _target = new();
 
     private readonly Option<string> _user = new("--db-user")
     {
@@ -108,8 +98,8 @@ internal sealed class RestoreCommand : DrCommand
                 _refill,
                 _storageClasses,
                 _wait,
-                _kubeconfig,
-                _context,
+                _target.Kubeconfig,
+                _target.Context,
                 _user,
                 _password,
                 _dryRun,
@@ -169,11 +159,7 @@ internal sealed class RestoreCommand : DrCommand
             cancellationToken
         );
         var inventory = request.ToInventory(cluster.Name, invocation.Modules());
-        // Without volumes in the point, the plan names the claims that get no files.
-        var only = request
-            .Parts.Where(part => source.Holds.Contains(part) || request.Items.Any(item => item.Part == part))
-            .ToList();
-        var plan = await composition.PlanAsync(inventory, source, only, cancellationToken);
+        var plan = await composition.PlanAsync(inventory, source, request.PartsIn(source), cancellationToken);
         if (invocation.Value(_dryRun))
         {
             invocation.Write(plan, console => PlanText.Write(console, plan, invocation.Modules()));
@@ -181,6 +167,7 @@ internal sealed class RestoreCommand : DrCommand
         }
 
         await _consent.AskAsync(invocation, plan, cancellationToken);
+        invocation.Note($"run: {plan.Run}");
         return await composition.RestoreAsync(restoring => restoring.RunAsync(plan, source, cancellationToken));
     }
 
@@ -225,16 +212,10 @@ internal sealed class RestoreCommand : DrCommand
             ),
         ];
         var target = items.Any(item => item.Part == RestoreParts.Objects)
-            ? await KubectlContext.FindAsync(
-                invocation.PathOf(_kubeconfig),
-                invocation.Value(_context),
-                invocation.ProgramEnvironment,
-                cancellationToken
-            )
+            ? await _target.FindAsync(invocation, cancellationToken)
             : null;
         if (target is not null)
         {
-            invocation.Note($"target: the context {target.Context} of {target.Kubeconfig}");
             items = [.. items.Select(item => _what.Complete(invocation, item, target.Namespace, history!.Types))];
             items = invocation.Value(_refill)
                 ? await ClassClaims.ExpandAsync(items, target, invocation.Clock, cancellationToken)

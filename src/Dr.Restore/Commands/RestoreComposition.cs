@@ -97,7 +97,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
     /// <summary>Where snapshots of surviving members are kept.</summary>
     public string SurvivorsFolder => Path.Combine(StateFolderPath(invocation), "survivors");
 
-    private string RunsFolder => Path.Combine(StateFolderPath(invocation), "runs");
+    public string RunsFolder => Path.Combine(StateFolderPath(invocation), "runs");
 
     /// <param name="point">The point as the user typed it; null if a file was given.</param>
     /// <param name="file">A file written by standard tools; null if a point was given.</param>

@@ -1,5 +1,6 @@
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Restores;
 using Dr.Modules.Sources;
 using Dr.Recovery;
 using Spectre.Console;
@@ -35,7 +36,12 @@ internal static class PlanText
             : "";
         console.Facts([
             ("cluster", $"{plan.Inventory.Cluster}"),
-            ("from", $"{ItemsText.Origin(plan.Origin, plan.Items)}{captured}"),
+            (
+                "from",
+                plan.Inventory.Rollback?.Undoes is { } run
+                    ? $"the state before {run}"
+                    : $"{ItemsText.Origin(plan.Origin, plan.Items)}{captured}"
+            ),
             .. parts.SelectMany(part => part.Lines),
             ("run", $"{plan.Run}"),
             ("takes", About(plan.EstimatedSeconds) ?? AtLeast(plan.LeastSeconds)),

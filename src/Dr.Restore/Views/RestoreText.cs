@@ -1,6 +1,7 @@
 using Dr.Application.Configuration;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Restores;
 using Dr.Modules.Sources;
 using Dr.Recovery;
 using Spectre.Console;
@@ -23,7 +24,10 @@ internal static class RestoreText
         console.WriteLine();
         console.Facts([
             ("cluster", $"{report.Cluster}"),
-            ("from", ItemsText.Origin(report.Origin, report.Rows)),
+            (
+                "from",
+                report.Undoes is { } run ? $"the state before {run}" : ItemsText.Origin(report.Origin, report.Rows)
+            ),
             ("run", $"{report.Run}"),
             ("took", Took(report)),
             .. modules
@@ -49,6 +53,14 @@ internal static class RestoreText
             {
                 console.WriteLine($"  {line}");
             }
+        }
+
+        if (report.Undo is { } command)
+        {
+            console.Heading("To return to the state before this rollback");
+
+            // Written without wrapping, so that it can be copied.
+            console.Profile.Out.Writer.WriteLine(TerminalText.Escape(command));
         }
     }
 

@@ -34,7 +34,10 @@ public sealed class PlannedChanges(
 
     public bool IsOmitted(ObjectName captured) =>
         Mapping.IsDisplaced(captured)
-        || _selection.Colliding.Concat(_selection.PresentDependencies).Contains($"{Mapping.Of(captured)}");
+        || _selection
+            .Colliding.Concat(_selection.PresentDependencies)
+            .Concat(_selection.Untouched ?? [])
+            .Contains($"{Mapping.Of(captured)}");
 
     /// <param name="content">Is modified.</param>
     /// <returns>Its name in the target.</returns>

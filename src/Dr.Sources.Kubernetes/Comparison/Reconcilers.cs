@@ -17,9 +17,7 @@ public sealed class Reconcilers
     {
         (string Name, string Suspend)?[] found =
         [
-            ArgoCd(content),
-            Flux(content, "kustomize", "Kustomization"),
-            Flux(content, "helm", "HelmRelease"),
+            .. DeployersOf(content).Select(deployer => (deployer.Title, deployer.Suspend)),
             Operator(name, content, owners),
         ];
         foreach (var (reconciler, suspend) in found.OfType<(string, string)>())
@@ -28,8 +26,16 @@ public sealed class Reconcilers
         }
     }
 
+    internal static IEnumerable<Deployer> DeployersOf(JsonObject content) =>
+        new[]
+        {
+            ArgoCd(content),
+            Flux(content, "kustomize", "Kustomization"),
+            Flux(content, "helm", "HelmRelease"),
+        }.OfType<Deployer>();
+
     // Helm charts also set app.kubernetes.io/instance, so that label alone does not identify Argo CD.
-    private static (string, string)? ArgoCd(JsonObject content)
+    private static Deployer? ArgoCd(JsonObject content)
     {
         var application =
             content.Annotation("argocd.argoproj.io/tracking-id")?.Split(':')[0]
@@ -41,11 +47,18 @@ public sealed class Reconcilers
             );
         // An application outside Argo CD's own namespace is recorded as NAMESPACE_NAME.
         return application?.Replace('_', '/') is { } name
-            ? ($"the Argo CD application {name}", $"run `argocd app set {name} --sync-policy none`")
+            ? new(
+                "argoproj.io",
+                "Application",
+                name.Split('/') is [var space, _] ? space : null,
+                name.Split('/')[^1],
+                $"the Argo CD application {name}",
+                $"run `argocd app set {name} --sync-policy none`"
+            )
             : null;
     }
 
-    private static (string, string)? Flux(JsonObject content, string controller, string kind)
+    private static Deployer? Flux(JsonObject content, string controller, string kind)
     {
         var prefix = $"{controller}.toolkit.fluxcd.io";
         var name = content.Label($"{prefix}/name");
@@ -53,7 +66,14 @@ public sealed class Reconcilers
         name ??= ManagersOf(content).Contains($"{controller}-controller") ? "NAME" : null;
         return name is null
             ? null
-            : ($"the Flux {kind} {space}/{name}", $"run `flux suspend {kind.ToLowerInvariant()} {name} -n {space}`");
+            : new(
+                prefix,
+                kind,
+                space,
+                name,
+                $"the Flux {kind} {space}/{name}",
+                $"run `flux suspend {kind.ToLowerInvariant()} {name} -n {space}`"
+            );
     }
 
     // A running operator may act on a new custom resource before its status is written, or recreate the objects that it owns.
@@ -75,3 +95,15 @@ public sealed class Reconcilers
     private static IEnumerable<string?> ManagersOf(JsonObject content) =>
         content.ListAt("metadata", "managedFields").Select(entry => entry.TextAt("manager"));
 }
+
+/// <summary>The object by which Argo CD or Flux deploys others.</summary>
+/// <param name="Namespace">Null if it is not known.</param>
+/// <param name="Suspend">How to stop it.</param>
+internal sealed record Deployer(
+    string Group,
+    string Kind,
+    string? Namespace,
+    string Name,
+    string Title,
+    string Suspend
+);

@@ -21,20 +21,27 @@ public static class ObjectsPlanner
         var objects = new ObjectsRestorePlan(source, target) { Selection = selection };
         Decision[] decisions =
         [
-            Selected(inventory, source, selection),
+            plan.Inventory.Rollback is { } rollback
+                ? new(
+                    "to ROLL BACK",
+                    $"{rollback}",
+                    $"{HumanText.Count(selection!.Objects + selection.Secrets, "object")}; those that differ are replaced"
+                )
+                : Selected(inventory, source, selection),
             .. (inventory.NamespaceMapping ?? new Dictionary<string, string>()).Select(pair => new Decision(
                 $"namespace {pair.Key}",
                 $"restored as {pair.Value}",
                 "addresses of the original in objects, Secrets and configuration files lead to the clone; Dr does not read those in images or databases"
             )),
-            .. inventory.Kind.ChangesOnlySelection ? Targeted(inventory, selection!) : Decisions(inventory),
+            .. inventory.Kind.ChangesOnlySelection ? Targeted(plan, selection!) : Decisions(inventory),
             .. plan.Claims?.Select(Bound) ?? [],
         ];
         return plan.With(decisions, ObjectsSteps.For(inventory, objects, plan.Claims)) with { Objects = objects };
     }
 
-    private static IEnumerable<Decision> Targeted(ObjectsInventory inventory, SelectionPlan selection)
+    private static IEnumerable<Decision> Targeted(RestorePlan plan, SelectionPlan selection)
     {
+        var inventory = plan.Inventory.RequiredObjects;
         var missing = selection.Missing!;
         var existing = selection.Objects + selection.Secrets - missing.Count;
         yield return new("to create", HumanText.Count(missing.Count, "object"), Named(missing));
@@ -45,6 +52,11 @@ public static class ObjectsPlanner
                 $"{HumanText.Count(selection.Added.Count, "object")} that went with it, or that it needs",
                 Named(selection.Added)
             );
+        }
+
+        if (plan.Inventory.Rollback is not null)
+        {
+            yield break;
         }
 
         yield return inventory.Resolved is null

@@ -42,6 +42,9 @@ public sealed record SelectionPlan(int Objects)
     /// <summary>Namespaces and definitions that are not selected, and that the target has.</summary>
     public IReadOnlyList<string> PresentDependencies { get; init; } = [];
 
+    /// <summary>Selected objects that a rollback leaves as they are; null for a restore.</summary>
+    public IReadOnlyList<string>? Untouched { get; init; }
+
     /// <summary>Copies that would take traffic from their originals, and are left out.</summary>
     public IReadOnlyList<string> Colliding { get; init; } = [];
 

@@ -23,10 +23,15 @@ public sealed record ResolvedObjects(IReadOnlyList<ResolvedObject> Objects)
 
     /// <summary>The file in which a rollback has saved the objects; null if they are read from the store.</summary>
     public string? SavedIn { get; init; }
+
+    /// <summary>Whether the objects of aggregated APIs are left alone.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ExcludesExport { get; init; }
 }
 
 /// <summary>A workload got other container images.</summary>
-public sealed record ImageChange(string Workload, DateTimeOffset Time, string Before, string After);
+/// <param name="IsRestored">Whether the restored state has the change.</param>
+public sealed record ImageChange(string Workload, DateTimeOffset Time, bool IsRestored, string Before, string After);
 
 public sealed record Obstacle(string Message, string Hint);
 

@@ -43,6 +43,9 @@ internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInven
 
     public List<Finding> Findings { get; } = [];
 
+    /// <summary>The objects that the run deletes before it writes any.</summary>
+    public IReadOnlyList<ObjectName> Leaving { get; init; } = [];
+
     public async Task<SelectionPlan> AddAsync(
         SelectionPlan plan,
         IReadOnlyList<SelectedObject> objects,
@@ -54,6 +57,7 @@ internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInven
             .ToList();
         var live =
             services.Count == 0 ? [] : await client.ListAsync(ApiTypes.Services, Allocation.Of, cancellationToken);
+        live = [.. live.ExceptBy(Leaving, service => service.Name)];
         plan = services.Aggregate(plan, (planned, service) => AddService(planned, service, live));
         foreach (var copy in objects.Where(item => item.IsCopy && isSameCluster))
         {

@@ -21,8 +21,8 @@ internal sealed class DecodedObjects
         _objects =
         [
             .. from pair in objects
-            let content = new ApiAnswer(pair.Json)
             let name = pair.Object.Version.ToName()
+            let content = AsRunning(name.Type, new ApiAnswer(pair.Json))
             let version = content.ToJson().TextAt("apiVersion")!.Split('/')[^1]
             select (name with { Type = name.Type with { Version = version } }, pair.Object.Role, content),
         ];
@@ -75,8 +75,10 @@ internal sealed class DecodedObjects
             return null;
         }
 
-        var sandbox = ((RestoreSource.FromPoint)source).Sandbox!;
-        var decoded = await sandbox.ReadObjectsAsync([.. objects.Select(item => item.Version)], cancellationToken);
+        var point = (RestoreSource.FromPoint)source;
+        var decoded = inventory.Resolved.SavedIn is null
+            ? await point.Sandbox!.ReadObjectsAsync([.. objects.Select(item => item.Version)], cancellationToken)
+            : SavedObjects.Read(inventory.Resolved, point);
         return new(inventory, objects.Zip(decoded));
     }
 
@@ -93,4 +95,16 @@ internal sealed class DecodedObjects
     /// <summary>A new copy of the whole object; null if it is not among these.</summary>
     /// <param name="name">In the target.</param>
     public JsonObject? Find(ObjectName name) => _byTarget.TryGetValue($"{name}", out var found) ? found.ToJson() : null;
+
+    private static ApiAnswer AsRunning(ResourceType type, ApiAnswer stored)
+    {
+        if (!StopMark.AppliesTo(type))
+        {
+            return stored;
+        }
+
+        var content = stored.ToJson();
+        StopMark.Remove(type, content);
+        return new(ObjectWriter.Bytes(content));
+    }
 }

@@ -65,7 +65,7 @@ internal sealed class LoadAction(TargetCluster target, ReplacedObjects replaced,
         );
     }
 
-    private static Task<WaveResult> WriteAsync(
+    private static async Task<WaveResult> WriteAsync(
         string name,
         StagedWave wave,
         ObjectLoad load,
@@ -75,7 +75,13 @@ internal sealed class LoadAction(TargetCluster target, ReplacedObjects replaced,
     {
         // why: definitions were written, and awaited, in a step of their own
         var objects = wave.Objects.Where(item => item.Name.Type.Name != CustomTypes.Definitions).ToList();
-        return load.WriteAsync(name, objects, Report, cancellationToken);
+        var result = await load.WriteAsync(name, objects, Report, cancellationToken);
+        if (wave.Stage <= RestoreStage.Workloads)
+        {
+            Refusals.StopRollback(context.Plan, result.Findings);
+        }
+
+        return result;
 
         void Report(int done)
         {

@@ -120,14 +120,21 @@ internal sealed class ObjectWriter(ApiClient client)
 
     /// <summary>Replaces the existing object.</summary>
     /// <inheritdoc cref="CreateAsync"/>
-    public async Task<ApiAnswer> ReplaceAsync(ObjectName name, JsonObject content, CancellationToken cancellationToken)
+    public async Task<ApiAnswer> ReplaceAsync(
+        ObjectName name,
+        JsonObject content,
+        CancellationToken cancellationToken,
+        ApiWrite? how = null
+    )
     {
         for (var conflicts = 0; ; conflicts++)
         {
             var found = await client.FindAsync(name, cancellationToken);
             if ((string?)found?["metadata"]?["resourceVersion"] is not { } version)
             {
-                return await CreateAsync(name, content, cancellationToken);
+                return how is { DryRun: true }
+                    ? new ApiAnswer(Bytes(content))
+                    : await CreateAsync(name, content, cancellationToken);
             }
 
             if (IsSame(name, content, found!))
@@ -142,7 +149,7 @@ internal sealed class ObjectWriter(ApiClient client)
             await (Replaced?.KeepAsync(name, found!) ?? Task.CompletedTask);
             try
             {
-                return await client.ReplaceAsync(name, Bytes(body), cancellationToken, found);
+                return await client.ReplaceAsync(name, Bytes(body), cancellationToken, found, how);
             }
             catch (ClusterException e) when (e.Kind == ClusterErrorKind.Conflict && conflicts < MaxConflicts)
             {
@@ -160,7 +167,8 @@ internal sealed class ObjectWriter(ApiClient client)
 
     // For an existing pod or job, servers reject even the captured version, because it lacks the fields that they added.
     public static bool IsSame(ObjectName name, JsonObject content, JsonObject found) =>
-        ObjectComparison.WithServed(name.Type, content, found).Count == 0;
+        ObjectComparison.WithServed(name.Type, content, found).Count == 0
+        && JsonNode.DeepEquals(content["imagePullSecrets"], found["imagePullSecrets"]);
 
     public static byte[] Bytes(JsonNode content) => JsonSerializer.SerializeToUtf8Bytes(content, s_deep);
 

@@ -41,14 +41,14 @@ public static class RecordedObjects
                     type.Key.IsNamespaced,
                     type.Value
                 )),
-            .. facts.Types.Where(type => OutsideEtcd(source).Contains(type.ApiVersion)),
+            .. facts.Types.Where(type => OutsideEtcd(source, resolved).Contains(type.ApiVersion)),
         ];
         return facts with { Types = types };
     }
 
     /// <summary>The aggregated APIs of a point that have exported objects. The cluster's etcd does not hold those.</summary>
-    public static IReadOnlySet<string> OutsideEtcd(RestoreSource source) =>
-        StoredFacts(source) is { } facts
+    public static IReadOnlySet<string> OutsideEtcd(RestoreSource source, ResolvedObjects? resolved = null) =>
+        resolved?.ExcludesExport != true && StoredFacts(source) is { } facts
             ? facts
                 .Types.Where(type => type.Exported > 0)
                 .Select(type => type.ApiVersion)

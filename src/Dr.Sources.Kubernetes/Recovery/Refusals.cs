@@ -1,5 +1,8 @@
+using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Restores;
+using Dr.Recovery;
 using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.Sources.Kubernetes.Recovery;
@@ -37,6 +40,24 @@ internal static class Refusals
     public static bool IsOfRange(ClusterException e) =>
         e.Status is { } status
         && (status.Mentions("is not in the valid range") || status.Mentions("does not match the current range"));
+
+    /// <summary>A rollback starts no workload unless all that it may read is set back.</summary>
+    /// <exception cref="DrException">The run is a rollback, and one of the findings is a refusal.</exception>
+    public static void StopRollback(RestorePlan plan, IEnumerable<Finding> findings)
+    {
+        if (
+            plan.Inventory.Rollback is not null
+            && findings.FirstOrDefault(finding => finding.Code is Codes.Objects.Refused or Codes.Objects.SecretRefused)
+                is { } refusal
+        )
+        {
+            throw new DrException(
+                ErrorCode.Failed,
+                $"cannot set {refusal.Subject} back: {refusal.Message}",
+                "remove the cause"
+            );
+        }
+    }
 
     public static Finding Of(ObjectName name, ClusterException e, ObjectsInventory inventory) =>
         new(Severity.Critical, Codes.Objects.Refused, $"{name}", e.Message, HintOf(e, inventory));

@@ -55,6 +55,7 @@ internal sealed class SecretsAction(TargetCluster target, ReplacedObjects replac
             findings.AddRange(finding is null ? [] : [finding]);
         }
 
+        Refusals.StopRollback(context.Plan, findings);
         return StepOutcome.With(
             $"{written} of {HumanText.Count(found.Count, "Secret")} restored",
             new RestoredSecrets(written),

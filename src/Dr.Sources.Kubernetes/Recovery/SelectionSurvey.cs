@@ -20,6 +20,9 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
     // Never shortened, because each has the command for one workload.
     private List<Finding> _ofClones = [];
 
+    /// <inheritdoc cref="Collisions.Leaving"/>
+    public IReadOnlyList<ObjectName> Leaving { get; init; } = [];
+
     /// <summary>The plan with the objects in it.</summary>
     /// <exception cref="DrException">The selection matches nothing (<see cref="ErrorCode.Usage"/>), or the target is not ready for it.</exception>
     public async Task<RestorePlan> PlanAsync(
@@ -114,7 +117,7 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
     )
     {
         var selected = new SelectedObjects(inventory, decoded);
-        var outside = RecordedObjects.OutsideEtcd(source);
+        var outside = RecordedObjects.OutsideEtcd(source, inventory.Resolved);
         var isEmpty = inventory.Resolved?.Objects.Count == 0;
         using var tar =
             source is RestoreSource.FromPoint && (decoded is null || outside.Count > 0 || isEmpty)
@@ -211,7 +214,7 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
             );
         }
 
-        var collisions = new Collisions(client, types, inventory, isSameCluster);
+        var collisions = new Collisions(client, types, inventory, isSameCluster) { Leaving = Leaving };
         selection = await collisions.AddAsync(selection, selected.All, cancellationToken);
         _notices.AddRange(collisions.Findings);
         if (inventory.Clones is not null)

@@ -16,7 +16,7 @@ internal sealed class StageAction(TargetCluster target, RestoreSource source) : 
     {
         var folder = context.Folder;
         var decoded = await DecodedObjects.ReadAsync(source, target.Inventory, cancellationToken);
-        var outside = RecordedObjects.OutsideEtcd(source);
+        var outside = RecordedObjects.OutsideEtcd(source, target.Inventory.Resolved);
         var tar =
             decoded is null || outside.Count > 0
                 ? await RecordedObjects.TarAsync(source, folder, cancellationToken)

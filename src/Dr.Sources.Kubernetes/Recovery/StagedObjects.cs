@@ -85,6 +85,28 @@ public sealed class StagedObjects : IDisposable
         File.WriteAllLines(StoppedIn(folder), _stopped);
     }
 
+    /// <summary>Records, also for later steps, which objects have appeared or were deleted since they were staged.</summary>
+    public void Correct(string folder, IEnumerable<string> present, IEnumerable<string> deleted)
+    {
+        var existing = Objects
+            .Where(item => item.WasThere)
+            .Select(item => $"{item.Name}")
+            .Union(present)
+            .Except(deleted)
+            .ToHashSet();
+        foreach (var item in Objects)
+        {
+            item.WasThere = existing.Contains($"{item.Name}");
+        }
+
+        var partial = $"{ExistingIn(folder)}.part";
+        File.WriteAllLines(
+            partial,
+            Objects.Where(item => item.WasThere).Select(item => item.Number.ToString(CultureInfo.InvariantCulture))
+        );
+        File.Move(partial, ExistingIn(folder), overwrite: true);
+    }
+
     /// <summary>The object as it is to be written, without owners. Safe for concurrent use.</summary>
     public JsonObject Read(StagedObject one)
     {

@@ -5,8 +5,10 @@ using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Kubernetes.Capture;
 using Dr.Sources.Kubernetes.Planning;
+using Dr.Sources.Kubernetes.Recovery;
+using Dr.Sources.Kubernetes.Rollbacks;
 
-namespace Dr.Sources.Kubernetes.Recovery;
+namespace Dr.Sources.Kubernetes;
 
 /// <summary>Restores cluster objects from a point, or from its archive file, into one running cluster.</summary>
 internal sealed class ObjectsRestore(RestoreSetup setup) : IRestorePart
@@ -52,12 +54,20 @@ internal sealed class ObjectsRestore(RestoreSetup setup) : IRestorePart
 
         using var client = await Target(plan.Inventory).ConnectAsync(cancellationToken);
         var target = new ObjectsTargetFacts(ClusterErrorMap.Name(client.Server), client.Capabilities.Text);
+        if (plan.Inventory.Rollback is not null)
+        {
+            return await new RollbackPlanner(client, source, setup).PlanAsync(plan, target, cancellationToken);
+        }
+
         return
             plan.Inventory.RequiredObjects
                 is { Select: [], Namespaces: [], NamespaceMapping: null, Volumes: not VolumeMode.Fill }
             ? ObjectsPlanner.Add(plan, facts, target)
             : await new SelectionSurvey(source, client, setup).PlanAsync(plan, facts, target, cancellationToken);
     }
+
+    public IEnumerable<Decision> Decide(RestorePlan plan) =>
+        plan.Inventory.Rollback is null ? [] : RollbackDecisions.Of(plan);
 
     public IReadOnlyList<IStepAction> Actions(RestorePlan plan, RestoreSource source)
     {
@@ -77,10 +87,17 @@ internal sealed class ObjectsRestore(RestoreSetup setup) : IRestorePart
             new ReleaseAction(target),
             new WorkloadsAction(target),
             new WaitAction(target, setup.Clock),
+            new SaveAction(target, source, setup),
+            new StopAction(target),
+            new RemoveAction(target, replaced),
+            new LeftoversAction(target, source),
         ];
     }
 
-    public IEnumerable<RestoreItem> Items(RestorePlan plan, RestoreSource source) => ObjectItems.Plan(plan, source);
+    public IEnumerable<RestoreItem> Items(RestorePlan plan, RestoreSource source) =>
+        plan.Inventory.Rollback is null
+            ? ObjectItems.Plan(plan, source)
+            : RollbackDecisions.Items(plan, ObjectItems.Plan(plan, source));
 
     public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) => ObjectItems.Rows(plan, report);
 

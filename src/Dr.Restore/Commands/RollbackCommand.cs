@@ -1,0 +1,194 @@
+using System.CommandLine;
+using Dr.Application.Configuration;
+using Dr.Catalogs;
+using Dr.Errors;
+using Dr.History.Undo;
+using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Restores;
+using Dr.Modules.Sources;
+using Dr.Modules.Topology;
+using Dr.Recovery;
+using Dr.Restore.Views;
+using Dr.Sources.Kubernetes.Comparison;
+using Dr.Sources.Kubernetes.Rollbacks;
+
+namespace Dr.Restore.Commands;
+
+internal sealed class RollbackCommand : DrCommand
+{
+    private readonly Argument<string> _what = new("APPLICATION")
+    {
+        Description = "namespace/NAME, or release/NAME for a Helm release",
+        HelpName = "APPLICATION",
+    };
+    private readonly Option<string> _namespace = new("--namespace", "-n")
+    {
+        Description = "the namespace of the release; default: as for kubectl",
+        HelpName = "NAME",
+    };
+    private readonly Option<string> _from = new("--from")
+    {
+        Description = $"the state of a point: {PointSelector.Help}; or the run of a rollback, for the state before it",
+        HelpName = "POINT",
+    };
+    private readonly Option<bool> _noFiles = new("--no-files")
+    {
+        Description = "leave the files of all volumes as they are",
+    };
+    private readonly Option<bool> _suspended = new("--suspended")
+    {
+        Description = "confirm that the operators and other controllers that Dr has named are suspended",
+    };
+    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "print the plan, and change nothing" };
+    private readonly Option<TimeSpan?> _wait = RestoreArguments.Wait();
+    private readonly TargetOptions _target = new();
+    private readonly MomentOptions _moment;
+    private readonly Consent _consent;
+    private readonly Option<string> _cluster;
+
+    public RollbackCommand(ProgramEnvironment environment)
+        : base(environment, "rollback", "Set a running application back, with its objects, files and Helm records.")
+    {
+        Arguments.Add(_what);
+        Options.Add(_namespace);
+        Options.Add(_from);
+        _moment = new MomentOptions(this);
+        Array.ForEach<Option>([_noFiles, _suspended, _wait, _target.Kubeconfig, _target.Context, _dryRun], Options.Add);
+        _consent = new Consent(this);
+        Options.Add(_cluster = RestoreArguments.Cluster(environment));
+        _what.CompletionSources.Add("namespace/", "release/");
+        _from.CompleteFromConfiguration(environment, ConfiguredWords.Points);
+    }
+
+    public override IReadOnlyList<Example> Examples =>
+        [
+            new("dr-restore rollback release/gitea -n git --at 14:30", "take back a Helm upgrade and its migration"),
+            new("dr-restore rollback namespace/shop --at 10m --no-files", "take back a wrong apply, and keep the data"),
+            new("dr-restore rollback namespace/shop --from run-20261122T031000Z-7f3a9c", "undo a rollback"),
+        ];
+
+    /// <inheritdoc cref="RestoreCommand.PointOf"/>
+    public string PointOf(Invocation invocation) =>
+        invocation.Value(_from) is { } from && !RunId.TryParse(from, out _) ? from : PointSelector.Latest;
+
+    protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
+    {
+        var state = ReadState(invocation);
+        if (!invocation.Value(_dryRun))
+        {
+            _consent.EnsurePossible(invocation);
+        }
+
+        var cluster = invocation.ReadConfiguration().Cluster(invocation.Value(_cluster));
+        var target = await _target.FindAsync(invocation, cancellationToken);
+        var rollback = ReadApplication(invocation, target) with
+        {
+            Undoes = RunId.TryParse(state.From, out var run) ? run : null,
+            WithFiles = !invocation.Value(_noFiles),
+            AreControllersSuspended = invocation.Value(_suspended),
+            Options = [.. RepeatedOptions(invocation)],
+        };
+        string[] selection = [$"namespace/{rollback.Namespace}"];
+        var options = new ItemRequest(selection.ToLookup(_ => RestoreParts.Objects), cluster.Sources)
+        {
+            Target = target,
+            Overwrite = true,
+            Wait = invocation.Value(_wait) ?? TimeSpan.FromMinutes(5),
+        };
+        using var points = Points.Of(invocation, $"{cluster.Name}");
+        using var composition = new RestoreComposition(invocation) { Kind = RestoreKind.Items };
+        var history = await Points.HistoryOfAsync(invocation, points, cancellationToken);
+        var request = new TargetedRequest(options, state) { Rollback = rollback, WithFiles = rollback.WithFiles };
+        var resolution = new RequestResolution(invocation, composition, cluster, history);
+        (request, var source) = rollback.Undoes is null
+            ? await resolution.ResolveAsync(request, cancellationToken)
+            : await resolution.ResolveUndoAsync(request, cancellationToken);
+        RollbackRules.RequireWholeState(rollback, request.Resolved, source);
+
+        var inventory = request.ToInventory(cluster.Name, invocation.Modules());
+        var plan = await composition.PlanAsync(inventory, source, request.PartsIn(source), cancellationToken);
+        RollbackRules.RequireMatchingFiles(plan);
+        if (invocation.Value(_dryRun))
+        {
+            invocation.Write(plan, console => PlanText.Write(console, plan, invocation.Modules()));
+            return null;
+        }
+
+        await _consent.AskAsync(invocation, plan, cancellationToken);
+        invocation.Note($"run: {plan.Run}");
+        return await composition.RestoreAsync(restoring => restoring.RunAsync(plan, source, cancellationToken));
+    }
+
+    private StateRequest ReadState(Invocation invocation)
+    {
+        var state = new StateRequest(invocation.Value(_from), _moment.Read(invocation));
+        if (!state.IsNamed)
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                "a rollback needs --at or --from",
+                "`dr-restore history namespace/NAME` shows the moment before each change"
+            );
+        }
+
+        return state.Moment is not null && RunId.TryParse(state.From, out _)
+            ? throw new DrException(
+                ErrorCode.Usage,
+                "--from RUN cannot be used with --at or --at-revision",
+                "remove one of them"
+            )
+            : state;
+    }
+
+    private Rollback ReadApplication(Invocation invocation, KubectlContext target)
+    {
+        var text = invocation.Required(_what);
+        var given = invocation.Value(_namespace);
+        try
+        {
+            Rollback application = KubectlNames.Normalize(text).Split('/') switch
+            {
+                [var kind, var space] when KubectlNames.Is(ApiTypes.Namespaces, kind) => new(space),
+                ["release", [_, ..] release] => new(given ?? target.Namespace, release),
+                ["release", var space, [_, ..] release] => new(space, release),
+                _ => throw new FormatException("it is not a namespace or a Helm release"),
+            };
+            if (NamespaceMapping.CheckName(application.Namespace) != (given ?? application.Namespace))
+            {
+                throw new FormatException("-n names another namespace");
+            }
+
+            return application is { Namespace: ApiCalls.KubeSystem, Release: null }
+                ? throw new FormatException("that would stop the cluster itself")
+                : application;
+        }
+        catch (FormatException exception)
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                $"cannot roll back '{text}': {exception.Message}",
+                "write namespace/NAME, or release/NAME -n NAMESPACE; `dr-restore restore --overwrite` sets single objects back"
+            );
+        }
+    }
+
+    private IEnumerable<string> RepeatedOptions(Invocation invocation)
+    {
+        (string Name, string? Value)[] named =
+        [
+            ("--config", invocation.ConfigurationFile is { } file ? invocation.ProgramEnvironment.PathOf(file) : null),
+            (_cluster.Name, invocation.Value(_cluster)),
+            (_target.Kubeconfig.Name, invocation.PathOf(_target.Kubeconfig)),
+            (_target.Context.Name, invocation.Value(_target.Context)),
+        ];
+        return
+        [
+            .. named
+                .Where(option => option.Value is not null)
+                .Select(option => $"{option.Name} {SshCommandLine.QuoteIfNeeded(option.Value!)}"),
+            .. new[] { _noFiles, _suspended }.Where(invocation.Value).Select(option => option.Name),
+        ];
+    }
+}

@@ -1,0 +1,55 @@
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Restores;
+using Dr.Sources.Kubernetes.Model;
+using Dr.Sources.Kubernetes.Recovery;
+
+namespace Dr.Sources.Kubernetes.Rollbacks;
+
+/// <summary>Decides which objects belong to the application of a rollback. Pure.</summary>
+internal sealed class ApplicationScope(Rollback request)
+{
+    private readonly string _release = $"{request.Namespace}/{request.Release}";
+
+    /// <param name="objects">Of one state: those of the namespace, and those that its releases have elsewhere.</param>
+    public List<ServedObject> Members(IReadOnlyList<ServedObject> objects)
+    {
+        if (request.Release is null)
+        {
+            return [.. objects];
+        }
+
+        var members = objects.Where(IsOfRelease).ToList();
+        var others = objects.Where(item => !IsOfRelease(item) && HelmRecord.ReleaseOf(item.Content) is null).ToList();
+        while (DependentsOf(members, others) is [_, ..] dependents)
+        {
+            members.AddRange(dependents);
+            others = [.. others.Except(dependents)];
+        }
+
+        return members;
+    }
+
+    /// <summary>Whether Helm has written it for the release. A hook does not have Helm's annotations.</summary>
+    public bool IsOfRelease(ServedObject item) =>
+        (HelmRecord.Of(item.Content)?.Release ?? HelmRecord.ReleaseOf(item.Content)) == _release
+        || (
+            item.Content.Annotation("helm.sh/hook") is not null
+            && item.Name.Namespace == request.Namespace
+            && (item.Content.Label("app.kubernetes.io/instance") ?? item.Content.Label("release")) == request.Release
+        );
+
+    private static List<ServedObject> DependentsOf(List<ServedObject> members, List<ServedObject> others)
+    {
+        var uids = members.Select(member => member.Uid).ToHashSet();
+        var claims = members
+            .SelectMany(member =>
+                ClaimUse.NamesAndPrefixesIn(member.Content).Select(claim => (member.Name.Namespace, claim))
+            )
+            .ToHashSet();
+        return others.FindAll(other => other.Owners.Any(owner => uids.Contains(owner.Uid)) || IsUsed(other.Name));
+
+        bool IsUsed(ObjectName name) =>
+            name.Type == ApiTypes.Claims
+            && ClaimUse.NameAndPrefixOf(name.Name).Any(claim => claims.Contains((name.Namespace, claim)));
+    }
+}

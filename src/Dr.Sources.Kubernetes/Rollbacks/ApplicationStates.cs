@@ -1,0 +1,164 @@
+using System.Text.Json.Nodes;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Restores;
+using Dr.Recovery;
+using Dr.Sources.Kubernetes.Comparison;
+using Dr.Sources.Kubernetes.Model;
+using Dr.Sources.Kubernetes.Planning;
+using Dr.Sources.Kubernetes.Recovery;
+
+namespace Dr.Sources.Kubernetes.Rollbacks;
+
+/// <summary>The objects of an application in the state to restore, and in the cluster. An object that belongs to it in either is in both.</summary>
+/// <param name="Wanted">Those that the run writes, by key.</param>
+/// <param name="Later">The live ones that the state does not have.</param>
+internal sealed record ApplicationStates(
+    IReadOnlyDictionary<string, ServedObject> Wanted,
+    IReadOnlyDictionary<string, ServedObject> Live,
+    IReadOnlyList<ServedObject> Later
+)
+{
+    /// <summary>The request without the objects of other applications.</summary>
+    public required ResolvedObjects Resolved { get; init; }
+
+    /// <summary>All that was listed, also of other applications in the namespace.</summary>
+    public required IReadOnlyList<ServedObject> Listed { get; init; }
+
+    /// <summary>Those in which it has objects now.</summary>
+    public required IReadOnlyList<string> AggregatedApis { get; init; }
+
+    /// <exception cref="DrException">A type cannot be listed.</exception>
+    public static async Task<ApplicationStates> ReadAsync(
+        ApiClient client,
+        TypeMatch types,
+        Inventory inventory,
+        RestoreSource source,
+        CancellationToken cancellationToken
+    )
+    {
+        var resolved = inventory.RequiredObjects.Resolved!;
+        var decoded = (await DecodedObjects.ReadAsync(source, inventory.RequiredObjects, cancellationToken))!;
+        var stored = resolved.Objects.ToDictionary(
+            item => item,
+            item => new ServedObject(item.Version.ToName(), decoded.Find(item.Version.ToName())!)
+        );
+        var candidates = stored
+            .Where(pair => pair.Key.Role <= ObjectRole.Related && !pair.Value.IsRoutine)
+            .Select(pair => pair.Value)
+            .ToList();
+        var listed = await ListAsync(
+            client,
+            types,
+            inventory.Rollback!.Namespace,
+            candidates,
+            source,
+            cancellationToken
+        );
+
+        // etcd does not have the objects of an aggregated API, so they would all seem new.
+        var scope = new ApplicationScope(inventory.Rollback!);
+        var aggregated = RecordedObjects.StoredFacts(source)!.StoredElsewhere;
+        var unknown = scope.Members(listed).Select(item => item.Name.Type.ApiVersion).Intersect(aggregated).ToList();
+        listed.RemoveAll(item => aggregated.Contains(item.Name.Type.ApiVersion));
+
+        // A rollback has saved only the members, and some of them have left the application since.
+        var members = resolved.SavedIn is null ? scope.Members(candidates) : candidates;
+        var keys = members.Concat(scope.Members(listed)).Select(item => item.Key).ToHashSet();
+        var live = listed.Where(item => keys.Contains(item.Key)).ToDictionary(item => item.Key);
+        var wanted = candidates
+            .Where(item => keys.Contains(item.Key) && IsWritten(item, live))
+            .ToDictionary(item => item.Key);
+
+        // A finished Job that is not written is another one if its uid differs.
+        var uids = stored.Values.Select(item => item.Uid).ToHashSet();
+        var known = stored
+            .Values.Where(item => item.Name.Type != ApiTypes.Jobs && item.Name.Type != ApiTypes.Pods)
+            .Select(item => item.Key)
+            .Concat(wanted.Keys)
+            .ToHashSet();
+        var later = live.Values.Where(item =>
+            !known.Contains(item.Key) && !uids.Contains(item.Uid) && !RestoreRules.IsEveryClusters(item.Name)
+        );
+        return new(wanted, live, [.. later])
+        {
+            Listed = listed,
+            AggregatedApis = unknown,
+            Resolved = resolved with { ExcludesExport = true, Objects = [.. resolved.Objects.SelectMany(Narrow)] },
+        };
+
+        IEnumerable<ResolvedObject> Narrow(ResolvedObject item)
+        {
+            var name = stored[item].Name;
+            if (wanted.ContainsKey($"{name}") || item.Role > ObjectRole.Related)
+            {
+                return [item];
+            }
+
+            return keys.Contains($"{name}") || IsContext(name) ? [item with { Role = ObjectRole.Context }] : [];
+        }
+    }
+
+    /// <summary>The record of the last revision of each Helm release.</summary>
+    public static IEnumerable<JsonObject> NewestRecords(IEnumerable<ServedObject> objects) =>
+        objects
+            .Select(item => item.Content)
+            .Where(content => HelmRecord.Of(content) is not null)
+            .OrderByDescending(record => record.Label("version")?.PadLeft(10), StringComparer.Ordinal)
+            .DistinctBy(record => HelmRecord.Of(record)!.Release);
+
+    private static bool IsContext(ObjectName name) =>
+        ObjectSelection.BringsAlong(name) || name.Type == ApiTypes.Secrets || name.Type == ApiTypes.Volumes;
+
+    // A volume is decided with its claim. Its former reclaim policy could delete a disk that is retained now.
+    private static bool IsWritten(ServedObject item, Dictionary<string, ServedObject> live)
+    {
+        if (item.Name.Type == ApiTypes.Volumes)
+        {
+            return item.Content.At("spec", "claimRef") is null && !live.ContainsKey(item.Key);
+        }
+
+        var entry = IndexEntry.Of(item.Name, item.Content) with
+        {
+            Finished = RestoreRules.WouldRunAgain(item.Name.Type, item.Content, isCopy: false),
+        };
+        return RestoreRules.Why(item.Name, entry, new()) is null;
+    }
+
+    private static async Task<List<ServedObject>> ListAsync(
+        ApiClient client,
+        TypeMatch types,
+        string space,
+        List<ServedObject> stored,
+        RestoreSource source,
+        CancellationToken cancellationToken
+    )
+    {
+        var contents = new LiveContents(client, types);
+        var listed = await contents.InAsync(space, cancellationToken);
+        if (listed.Concat(stored).Any(item => HelmRecord.Of(item.Content) is not null))
+        {
+            listed.AddRange(await contents.OfReleasesAsync(space, cancellationToken));
+        }
+
+        var aggregated = RecordedObjects.StoredFacts(source)!.StoredElsewhere;
+        if (contents.Unlisted.FirstOrDefault(pair => !aggregated.Contains(pair.Key.ApiVersion)).Value is { } refusal)
+        {
+            throw refusal.WithHint($"a rollback must know all objects of the application; {refusal.Hint}");
+        }
+
+        var others = stored
+            .Select(item => item.Name)
+            .Append(new(ApiTypes.Namespaces, null, space))
+            .ExceptBy(listed.Select(item => item.Key), name => $"{name}")
+            .ToList();
+        foreach (var name in others.Select(types.For).OfType<ObjectName>())
+        {
+            if (await client.FindAsync(name, cancellationToken) is { } content)
+            {
+                listed.Add(new(name, content));
+            }
+        }
+
+        return listed;
+    }
+}

@@ -1,0 +1,135 @@
+using System.Text.Json.Nodes;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.Wording;
+using Dr.Modules.Restores;
+using Dr.Modules.Topology;
+using Dr.Recovery;
+using Dr.Sources.Kubernetes.Comparison;
+using Dr.Sources.Kubernetes.Model;
+using Dr.Sources.Kubernetes.Recovery;
+using Dr.Sources.Kubernetes.Trees;
+
+namespace Dr.Sources.Kubernetes.Rollbacks;
+
+/// <summary>What the plan of a rollback tells the user about its objects. Pure.</summary>
+internal static class RollbackDecisions
+{
+    public static IEnumerable<Decision> Of(ApplicationStates states, RollbackChanges changes)
+    {
+        var withScratch = states.Live.Values.Where(item =>
+            PodSpecs.In(item.Content).SelectMany(pod => pod.Spec.ListAt("volumes")).Any(IsScratch)
+        );
+        var deployers = states.Live.Values.SelectMany(item => Reconcilers.DeployersOf(item.Content)).Distinct();
+        return
+        [
+            .. Listing("to STOP", "workload", changes.Stopped),
+            .. Listing("to delete and create again", "object", changes.Recreated),
+            .. Listing("emptyDir and ephemeral volumes are LOST", "workload", withScratch.Select(LiveObject.Of)),
+            .. Releases(states),
+            .. deployers.Select(deployer => new Decision(
+                "to keep suspended",
+                deployer.Title,
+                "it would deploy the present state again; correct its source first"
+            )),
+        ];
+    }
+
+    /// <summary>Those that depend on whether the files are stored.</summary>
+    public static IEnumerable<Decision> Of(RestorePlan plan)
+    {
+        var request = plan.Inventory.Rollback!;
+        var removed = RollbackChanges
+            .Of(plan)
+            .Removed.ExceptBy(UnstoredClaims(plan).Select(row => row.Name), item => $"{item}");
+        return
+        [
+            .. Listing("created later, to DELETE", "object", removed),
+            new(
+                "to undo it",
+                request.UndoOf(plan.Run),
+                $"the run saves the present objects{(request.WithFiles ? " and files" : "")} before it changes them"
+            ),
+        ];
+    }
+
+    /// <param name="ofRestore">The items that a restore of the same objects has.</param>
+    public static IEnumerable<RestoreItem> Items(RestorePlan plan, IEnumerable<RestoreItem> ofRestore)
+    {
+        var changes = RollbackChanges.Of(plan);
+        var keepsFiles = plan.Inventory.Rollback is { WithFiles: false } or { Undoes: not null };
+        var own = new List<RestoreItem>();
+        foreach (var claim in plan.Claims!.Where(claim => claim is { Binding: ClaimBinding.Exists, Volume: not null }))
+        {
+            var name = $"{ApiTypes.Claims.Kind}/{claim.Name}";
+            if (claim is { HasFiles: true, Former: not null })
+            {
+                own.Add(
+                    new(RestoreParts.Objects, name)
+                    {
+                        Reason = $"it keeps the PersistentVolume {claim.Volume}, which gets the files",
+                    }
+                );
+            }
+            else if (claim is { HasFiles: false, Former: null })
+            {
+                var kept = RestoreItem.Kept(RestoreParts.Objects, name, "it keeps its present files");
+                own.Add(
+                    keepsFiles
+                        ? kept
+                        : kept.AtBest(ItemState.NotChecked, "no backup has its files, so it keeps the present ones")
+                );
+            }
+        }
+
+        // An undo does not have the time of the point.
+        if (plan.Inventory.Rollback!.Undoes is not null)
+        {
+            ofRestore = ofRestore.Select(item => item with { Moment = null });
+        }
+
+        return
+        [
+            .. ofRestore.ExceptBy(own.Select(row => row.Name), row => row.Name),
+            .. own,
+            .. changes.Left,
+            .. changes.Doubts,
+            .. UnstoredClaims(plan),
+        ];
+    }
+
+    private static IEnumerable<RestoreItem> UnstoredClaims(RestorePlan plan) =>
+        from item in RollbackChanges.Of(plan).Removed
+        where
+            item.ToName().Type == ApiTypes.Claims
+            && plan.LaterClaims!.Contains(new LaterClaim($"{item.Namespace}/{item.Name}") { IsStored = false })
+        let reason = $"it was created later, but stays because its files are not stored; to discard them, run {LaterObjects.DeleteCommand(item.ToName())}"
+        select RestoreItem
+            .Kept(RestoreParts.Objects, $"{item}", reason)
+            .Require(!plan.Inventory.Rollback!.WithFiles, reason);
+
+    private static bool IsScratch(JsonNode? volume) => (volume.At("emptyDir") ?? volume.At("ephemeral")) is not null;
+
+    // All are named, because the user confirms them.
+    private static IEnumerable<Decision> Listing(string what, string noun, IEnumerable<LiveObject> objects) =>
+        objects.ToList() is [_, ..] all ? [new(what, HumanText.Count(all.Count, noun), string.Join(", ", all))] : [];
+
+    private static IEnumerable<Decision> Releases(ApplicationStates states)
+    {
+        var now = RevisionsIn(states.Live.Values);
+        var then = RevisionsIn(states.Wanted.Values);
+        return from release in now.Keys.Union(then.Keys)
+            let present = now.GetValueOrDefault(release, "not installed")
+            let restored = then.GetValueOrDefault(release, "not installed")
+            where present != restored
+            select new Decision(
+                $"Helm release {release}",
+                $"from {present} to {restored}",
+                "Helm's records are set back, and no hook runs"
+            );
+    }
+
+    private static Dictionary<string, string> RevisionsIn(IEnumerable<ServedObject> objects) =>
+        ApplicationStates
+            .NewestRecords(objects)
+            .ToDictionary(record => HelmRecord.Of(record)!.Release, record => $"revision {record.Label("version")}");
+}

@@ -1,0 +1,81 @@
+using Dr.Errors;
+using Dr.Findings;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Restores;
+using Dr.Recovery;
+using Dr.Sources.Kubernetes.Planning;
+using Dr.Sources.Kubernetes.Recovery;
+
+namespace Dr.Sources.Kubernetes.Rollbacks;
+
+/// <summary>Plans the objects of a rollback: a restore that replaces, between a stop and a removal.</summary>
+internal sealed class RollbackPlanner(ApiClient client, RestoreSource source, RestoreSetup setup)
+{
+    /// <exception cref="DrException">The rollback could not finish.</exception>
+    public async Task<RestorePlan> PlanAsync(
+        RestorePlan plan,
+        ObjectsTargetFacts target,
+        CancellationToken cancellationToken
+    )
+    {
+        var request = plan.Inventory.Rollback!;
+        var (types, isSameCluster) = await new TargetSurvey(client, source).ReadAsync(cancellationToken);
+        if (!isSameCluster)
+        {
+            throw Obstacles.Refusal(
+                request,
+                $"{target.Server} is not the cluster that was backed up",
+                "choose the cluster with --context or --kubeconfig"
+            );
+        }
+
+        var states = await ApplicationStates.ReadAsync(client, types, plan.Inventory, source, cancellationToken);
+        RequireStored(request, states);
+        var changes = await new RollbackSurvey(client, types, states, plan).RunAsync(source, cancellationToken);
+        var inventory = plan.Inventory.RequiredObjects with
+        {
+            Resolved = states.Resolved,
+            Rehearse = RehearsalMode.None,
+        };
+        var survey = new SelectionSurvey(source, client, setup)
+        {
+            Leaving = [.. changes.Deleted.Select(item => item.ToName())],
+        };
+        plan = plan with { Inventory = plan.Inventory with { Objects = inventory } };
+        plan = await survey.PlanAsync(plan, RecordedObjects.Facts(source, inventory), target, cancellationToken);
+
+        var selection = plan.RequiredObjects.Selection! with { Untouched = [.. changes.Left.Select(row => row.Name)] };
+        var claims = states.Later.Where(item =>
+            item.Name.Type == ApiTypes.Claims && item.Content.TextAt("spec", "volumeName") is not null
+        );
+        return RollbackSteps.AddTo(changes.AddTo(plan)).With([.. RollbackDecisions.Of(states, changes)], []) with
+        {
+            Objects = plan.RequiredObjects with { Selection = selection },
+            LaterClaims = [.. claims.Select(claim => new LaterClaim($"{claim.Name.Namespace}/{claim.Name.Name}"))],
+            Notices =
+            [
+                .. plan.Notices.Where(notice =>
+                    notice.Code != Codes.Objects.NewerRelease && !selection.Untouched.Contains(notice.Subject)
+                ),
+            ],
+        };
+    }
+
+    private void RequireStored(Rollback request, ApplicationStates states)
+    {
+        var scope = new ApplicationScope(request);
+        if (
+            request.Undoes is null
+            && !states.Wanted.Values.Any(item =>
+                request.Release is null ? item.Name.Type == ApiTypes.Namespaces : scope.IsOfRelease(item)
+            )
+        )
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                $"cannot roll back {request}: it did not exist in {source.Origin}",
+                $"check its name and the moment with `dr-restore history namespace/{request.Namespace}`"
+            );
+        }
+    }
+}

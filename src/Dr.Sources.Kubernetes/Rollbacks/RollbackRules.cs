@@ -1,0 +1,89 @@
+using Dr.Modules.Restores;
+using Dr.Modules.Topology;
+using Dr.Recovery;
+using Dr.Segments;
+using Dr.Sources.Kubernetes.Planning;
+
+namespace Dr.Sources.Kubernetes.Rollbacks;
+
+/// <summary>Refuses a state with which a rollback would delete the wrong objects, or run code on the data of another version. Pure.</summary>
+public static class RollbackRules
+{
+    /// <summary>An object that cannot be read would be taken for a new one.</summary>
+    /// <exception cref="DrException">Not all objects of the requested state are known.</exception>
+    public static void RequireWholeState(Rollback request, ResolvedObjects? resolved, RestoreSource.FromPoint source)
+    {
+        if (resolved is null)
+        {
+            var cause = source.Sandbox!.FindObstacle(RestoreParts.Objects);
+            throw Obstacles.Refusal(
+                request,
+                $"the objects and Secrets of point {source.Point.Id} cannot be read from etcd's data{(cause is null ? "" : $": {cause.Message}")}",
+                cause?.Hint ?? "`dr-restore restore --overwrite` sets objects back from the export"
+            );
+        }
+
+        var obstacles = new Obstacles(request);
+        if (resolved.SecretsObstacle is { } locked)
+        {
+            obstacles.Add(locked.Message, locked.Hint);
+        }
+
+        foreach (var loss in resolved.Losses.Where(loss => loss.Kind == LossKind.Unreadable))
+        {
+            obstacles.Add(
+                $"{loss.Name}: {loss.Reason}",
+                "`dr-restore restore --overwrite` sets the other objects back"
+            );
+        }
+
+        if (source.Moments.GetValueOrDefault(RestoreParts.Objects)?.Shortfall is { } shortfall)
+        {
+            obstacles.Add(
+                $"its objects are not stored for that moment: {shortfall}",
+                $"use `--from {source.Point.Id}`"
+            );
+        }
+
+        obstacles.ThrowIfAny();
+    }
+
+    /// <exception cref="DrException">The files of the plan do not belong to its workloads.</exception>
+    public static void RequireMatchingFiles(RestorePlan plan)
+    {
+        if (plan.Inventory.Rollback is not { WithFiles: true, Undoes: null } request)
+        {
+            return;
+        }
+
+        var claims = plan.Claims!.Where(claim => !claim.WasUnbound).ToList();
+        if (claims.Count > 0 && !claims.Exists(claim => claim.HasFiles))
+        {
+            throw Obstacles.Refusal(
+                request,
+                $"no backup of that state has the files of {string.Join(", ", claims.Select(claim => claim.Name))}",
+                "choose another state; or add --no-files if the earlier version can run on the present data"
+            );
+        }
+
+        var resolved = plan.Inventory.RequiredObjects.Resolved!;
+        var workloads = resolved.Objects.Select(item => $"{item.Version.ToName()}").ToHashSet();
+        var mismatches =
+            from files in plan.Items
+            where files is { Part: RestoreParts.Volumes, Moment: not null }
+            from changes in resolved
+                .ImageChanges!.Where(change => change.IsRestored != (change.Time < files.Moment))
+                .GroupBy(change => change.Workload)
+            where workloads.Contains(changes.Key) && changes.First().Before != changes.Last().After
+            orderby changes.First().Time
+            select (files, changes.First());
+        if (mismatches.ToList() is [var (item, first), ..])
+        {
+            throw Obstacles.Refusal(
+                request,
+                $"the files of {item.Name} are from {RestoreMoment.Text(item.Moment!.Value)}, and belong to another version: {first.Workload} went from {first.Before} to {first.After} at {RestoreMoment.Text(first.Time)}",
+                $"choose a moment before that change with `dr-restore history namespace/{request.Namespace}`, or add --no-files"
+            );
+        }
+    }
+}

@@ -1,0 +1,47 @@
+using Dr.Errors;
+using Dr.Modules.Restores;
+using Dr.Recovery;
+using Dr.Recovery.Running;
+using Dr.Sources.Kubernetes.Recovery;
+
+namespace Dr.Sources.Kubernetes.Rollbacks;
+
+/// <summary>The earlier rollbacks of this machine.</summary>
+public static class RollbackRuns
+{
+    /// <summary>Finds the run that a request undoes.</summary>
+    /// <returns>Its request, and the file with the objects that it has saved.</returns>
+    /// <exception cref="DrException">It is not a rollback of this application, is still running, or has not changed anything.</exception>
+    public static (Rollback Request, string File) FindUndone(string runs, Rollback request, ClusterName cluster)
+    {
+        var run = request.Undoes!.Value;
+        if (!RunFolder.Exists(runs, run))
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                $"there is no run {run} in {runs}",
+                "use the machine and the account that ran it, or name a state with --at"
+            );
+        }
+
+        var (folder, plan) = RunFolder.Find(runs, run);
+        var earlier = plan.Inventory.Rollback;
+        if (earlier is null || $"{earlier}" != $"{request}" || plan.Inventory.Cluster != cluster)
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                $"{run} is not a rollback of {request} in {cluster}",
+                earlier is null ? "name a point or a moment" : $"run `{earlier.UndoOf(run)}`"
+            );
+        }
+
+        using var journal = folder.OpenJournal(run);
+        return journal.Earlier.Any(entry => entry.Step == RollbackSteps.Stop)
+            ? (earlier, SavedObjects.FileIn(folder.Path))
+            : throw new DrException(
+                ErrorCode.Usage,
+                $"there is nothing to undo: {run} has not stopped or changed the application",
+                $"`dr-restore resume {run}` continues it"
+            );
+    }
+}

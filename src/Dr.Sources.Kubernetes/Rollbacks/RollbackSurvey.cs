@@ -1,0 +1,157 @@
+using Dr.Infrastructure.KubernetesApi;
+using Dr.LiveCluster.Workloads;
+using Dr.Modules.Restores;
+using Dr.Modules.Topology;
+using Dr.Recovery;
+using Dr.Sources.Kubernetes.Model;
+using Dr.Sources.Kubernetes.Order;
+using Dr.Sources.Kubernetes.Recovery;
+
+namespace Dr.Sources.Kubernetes.Rollbacks;
+
+/// <summary>Compares an application with the state to restore, and finds out whether its rollback can finish. Changes nothing.</summary>
+internal sealed class RollbackSurvey(ApiClient client, TypeMatch types, ApplicationStates states, RestorePlan plan)
+{
+    private readonly Rollback _request = plan.Inventory.Rollback!;
+    private readonly Obstacles _obstacles = new(plan.Inventory.Rollback!);
+
+    /// <exception cref="DrException">It could not finish.</exception>
+    public async Task<RollbackChanges> RunAsync(RestoreSource source, CancellationToken cancellationToken)
+    {
+        var live = states.Live.Values.ToList();
+        var owners = live.Where(item =>
+                item.Name.Namespace is not null
+                && RestoreStages.Of(item.Name.Type) is RestoreStage.Workloads or RestoreStage.CustomResources
+            )
+            .Select(item => Workload.NameOf(item.Name))
+            .ToList();
+        var pods = await ApplicationPods.ReadAsync(client, _request, owners, cancellationToken);
+        await CheckAsync(pods, cancellationToken);
+
+        var trial = new WriteTrial(client, types, states, _obstacles);
+        await trial.TryWritesAsync(cancellationToken);
+        var kept = await FindKeptAsync(source, cancellationToken);
+        var removed = states.Later.ExceptBy(kept.Select(row => row.Name), item => item.Key).ToList();
+        var deleted = removed.Concat(trial.Recreated).Select(item => item.Uid).ToHashSet();
+        var changes = new RollbackChanges
+        {
+            Stopped = [.. live.Where(item => StopMark.AppliesTo(item.Name.Type)).Select(LiveObject.Of)],
+            Removed = removed.ConvertAll(LiveObject.Of),
+            Recreated = trial.Recreated.ConvertAll(LiveObject.Of),
+            Dependents =
+            [
+                .. states
+                    .Listed.Where(item => item.Owners.Any(owner => deleted.Contains(owner.Uid)))
+                    .Select(LiveObject.Of),
+            ],
+            PodOwners = owners,
+            Left = [.. trial.Left, .. kept],
+            Doubts = [.. PendingReleases(), .. OperatorPods(pods), .. AggregatedApis(source)],
+        };
+        await trial.TryStopsAsync(changes, plan.Run, cancellationToken);
+        _obstacles.ThrowIfAny();
+        return changes;
+    }
+
+    private static RestoreItem Doubt(string name, string reason) =>
+        new RestoreItem(RestoreParts.Objects, name).AtBest(ItemState.NotChecked, reason);
+
+    private static IEnumerable<RestoreItem> OperatorPods(ApplicationPods pods) =>
+        pods
+            .Own.Select(pod => ControllerCheck.OperatorOf(pod.Controllers))
+            .OfType<OwnerReference>()
+            .Distinct()
+            .Select(owner =>
+                Doubt($"pods of {owner.Kind} {owner.Name}", "they start only when their operator runs again")
+            );
+
+    private IEnumerable<RestoreItem> AggregatedApis(RestoreSource source)
+    {
+        const string Reason =
+            "etcd does not hold the objects of this aggregated API, so they are not set back; `dr-restore restore --overwrite` takes them from the export";
+        return states
+            .AggregatedApis.Union(RecordedObjects.OutsideEtcd(source))
+            .Select(api =>
+                states.AggregatedApis.Contains(api)
+                    ? Doubt(api, Reason)
+                    : RestoreItem.Kept(RestoreParts.Objects, api, Reason)
+            );
+    }
+
+    private IEnumerable<RestoreItem> PendingReleases() =>
+        from record in ApplicationStates.NewestRecords(states.Wanted.Values).Select(HelmRecord.Of)
+        where record.Status.StartsWith("pending-", StringComparison.Ordinal)
+        select Doubt(
+            $"release {record.Release}",
+            $"it was {record.Status} in this state, so Helm refuses the next upgrade; choose an earlier moment, or run `helm rollback`"
+        );
+
+    private async Task<List<RestoreItem>> FindKeptAsync(RestoreSource source, CancellationToken cancellationToken)
+    {
+        var later = new LaterObjects(client, types, states, plan);
+        var storedAt = _request.Undoes is null ? source.Origin.At ?? source.CapturedAt : null;
+        var rows = new List<RestoreItem?>();
+        foreach (var item in states.Later)
+        {
+            rows.Add(await later.KeepAsync(item, storedAt, cancellationToken));
+        }
+
+        return [.. rows.OfType<RestoreItem>()];
+    }
+
+    private async Task CheckAsync(ApplicationPods pods, CancellationToken cancellationToken)
+    {
+        // Its pods are all that keeps the disk of such a claim.
+        foreach (var claim in states.Later.Where(item => item.Name.Type == ApiTypes.Claims))
+        {
+            await Terminations.RefuseAsync(client, claim.Name, claim.Content, cancellationToken);
+        }
+
+        foreach (var item in states.Live.Values)
+        {
+            StopAction.RefuseOtherRun(plan, item.Name, item.Content);
+        }
+
+        await new ControllerCheck(client, types, _request, _obstacles).RunAsync(states, pods, cancellationToken);
+        await OwnWebhooks.CheckAsync(client, types, states, _obstacles, cancellationToken);
+        await CheckNodesAsync(pods, cancellationToken);
+        if (_request.WithFiles)
+        {
+            CheckSharedClaims(pods);
+        }
+    }
+
+    private void CheckSharedClaims(ApplicationPods pods)
+    {
+        var claims = states
+            .Live.Values.Where(item => item.Name.Type == ApiTypes.Claims)
+            .Select(item => $"{item.Name.Namespace}/{item.Name.Name}")
+            .ToHashSet();
+        foreach (var pod in pods.Others.Where(pod => ClaimUse.Any(pod.Content, claims)))
+        {
+            _obstacles.Add(
+                $"{pod.Key} does not belong to it, and uses one of its claims",
+                $"stop that pod, or roll back namespace/{pod.Name.Namespace}"
+            );
+        }
+    }
+
+    private async Task CheckNodesAsync(ApplicationPods pods, CancellationToken cancellationToken)
+    {
+        foreach (
+            var onNode in pods
+                .Own.GroupBy(pod => pod.Pod.Content.TextAt("spec", "nodeName"))
+                .Where(node => node.Key is not null)
+        )
+        {
+            var node = await client.FindAsync(new ObjectName(ApiTypes.Nodes, null, onNode.Key!), cancellationToken);
+            if (node.Condition("Ready").TextAt("status") == "Unknown")
+            {
+                _obstacles.Add(
+                    $"{onNode.First().Pod.Key} cannot be stopped, because its node {onNode.Key} does not respond",
+                    "start that node; if it is switched off, delete its pods with `kubectl delete pod --force`"
+                );
+            }
+        }
+    }
+}
