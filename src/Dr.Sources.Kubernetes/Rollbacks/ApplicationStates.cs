@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Restores;
 using Dr.Recovery;

@@ -1,3 +1,4 @@
+using Dr.Errors;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;

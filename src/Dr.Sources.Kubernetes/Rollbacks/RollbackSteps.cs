@@ -38,6 +38,7 @@ internal static class RollbackSteps
                 step,
                 new(Leftovers, "check that no later object is left", [ObjectsSteps.Load], step.Undo),
             ],
+            ObjectsSteps.Wait => [step.BeforeBarriers(PlanBarrier.WorkloadsAwaited)],
             _ => [step],
         };
 

@@ -1,3 +1,4 @@
+using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.LiveCluster.Workloads;
 using Dr.Modules.Restores;

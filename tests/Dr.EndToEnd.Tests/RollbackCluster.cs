@@ -1,0 +1,64 @@
+using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing.Servers;
+
+namespace Dr.EndToEnd.Tests;
+
+/// <summary>The shop in a cluster whose controllers create pods, bind claims and collect garbage.</summary>
+public abstract class RollbackCluster : ShopCluster
+{
+    private protected const string RollBack = "rollback namespace/shop --from latest --no-files --yes";
+
+    private protected override ApiServerOptions Options =>
+        new()
+        {
+            Controllers =
+            [
+                .. base.Options.Controllers.Union([
+                    "deployment",
+                    "replicaset",
+                    "statefulset",
+                    "job",
+                    "garbagecollector",
+                    "persistentvolume-binder",
+                    "pvc-protection",
+                ]),
+            ],
+        };
+
+    private protected static string Workload(
+        string kind,
+        string name,
+        string image,
+        string spec = "",
+        string metadata = ""
+    ) =>
+        $$"""
+            {apiVersion: apps/v1, kind: {{kind}}, metadata: {name: {{name}}, namespace: shop, {{metadata}} }, spec: {selector: {matchLabels: {app: {{name}} } },
+              template: {metadata: {labels: {app: {{name}} } }, spec: {containers: [{name: main, image: {{image}} }] } }, {{spec}} } }
+            """;
+
+    private protected static string Disk(string name) =>
+        $$"""
+            {apiVersion: v1, kind: PersistentVolume, metadata: {name: {{name}} }, spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce],
+              csi: {driver: disks.example, volumeHandle: {{name}} } } }
+            """;
+
+    private protected static string UndoOf(ProgramResult rollback) =>
+        $"{rollback.Output.TrimEnd().Split('\n')[^1]["dr-restore ".Length..]} --yes";
+
+    private protected Task ApplyAsync(params string[] objects) =>
+        Server.ApplyAsync($"{{apiVersion: v1, kind: List, items: [{string.Join(",\n", objects)}]}}", Cancellation);
+
+    private protected Task<string> FieldAsync(string name, string path) =>
+        KubectlAsync($"-n shop get {name} --ignore-not-found -o jsonpath={{{path}}}");
+
+    private protected async Task AssertImagesAsync(string images) =>
+        Assert.Equal(
+            images,
+            await new Poll(TimeProvider.System, TimeSpan.FromMinutes(1)).UntilAsync(
+                () => FieldAsync("pods", ".items[*].spec.containers[0].image"),
+                found => found == images,
+                Cancellation
+            )
+        );
+}
