@@ -13,7 +13,7 @@ public sealed class HistoryListing(StoredHistory history)
     // Constant activity must not hide when one of its changes happened.
     private static readonly TimeSpan s_longestBurst = TimeSpan.FromSeconds(30);
 
-    /// <summary>Whether Leases, Events and changes of a status are listed too.</summary>
+    /// <summary>Whether Leases, Events, changes of a status and those of controllers are listed too.</summary>
     public bool WithRoutine { get; init; }
 
     /// <summary>Null for no patches.</summary>
@@ -53,7 +53,7 @@ public sealed class HistoryListing(StoredHistory history)
             throw await history.UnknownAsync(query!, since, cancellationToken);
         }
 
-        var listed = changes.FindAll(change => WithRoutine || !change.IsRoutine);
+        var listed = WithRoutine ? changes : [.. ControllerChanges.Except(changes)];
         listed = Patches is null ? listed : await Patches.AddAsync(listed, cancellationToken);
         return new HistoryReport(since, until, Group(listed), changes.Count - listed.Count)
         {
@@ -69,7 +69,10 @@ public sealed class HistoryListing(StoredHistory history)
         var entries = new List<HistoryEntry>();
         var open = new Dictionary<(string, string?, ChangeType, bool), List<HistoryChange>>();
         var previous = new Dictionary<string, DateTimeOffset?>();
-        foreach (var change in changes.OrderBy(change => change.Time))
+        var ordered = changes.OrderBy(change => change.Time).ToList();
+        var commands = CommandsOf(ordered);
+        var started = new Dictionary<HelmOperation, List<HistoryChange>>(ReferenceEqualityComparer.Instance);
+        foreach (var change in ordered)
         {
             var key = (
                 change.Part,
@@ -77,29 +80,14 @@ public sealed class HistoryListing(StoredHistory history)
                 change.Change,
                 change.IsCompared
             );
-            // The deletion of a namespace starts an entry, so that the moment just before it is listed.
-            var isSeparate =
-                change.Statement is not null
-                || (
-                    change is { Change: ChangeType.Deleted, IsRoutine: false, IsCompared: false }
-                    && change.Name == $"Namespace/{change.Namespace}"
-                );
-            if (
-                isSeparate
-                || !open.TryGetValue(key, out var burst)
-                || burst[0].Statement is not null
-                || change.Time - burst[^1].Time > s_pause
-                || change.Time - burst[0].Time > s_longestBurst
-            )
+            List<HistoryChange>? burst;
+            if (commands.TryGetValue(change, out var command))
             {
-                open[key] = burst = [];
-                entries.Add(
-                    new HistoryEntry(
-                        change.Time,
-                        change.Interval.Before(change, previous.GetValueOrDefault(change.Interval.Part)),
-                        burst
-                    )
-                );
+                started[command] = burst = started.GetValueOrDefault(command) ?? Start(change, command);
+            }
+            else if (!open.TryGetValue(key, out burst) || !Continues(burst, change))
+            {
+                open[key] = burst = Start(change, null);
             }
 
             burst.Add(change);
@@ -107,7 +95,33 @@ public sealed class HistoryListing(StoredHistory history)
         }
 
         return entries;
+
+        List<HistoryChange> Start(HistoryChange first, HelmOperation? command)
+        {
+            List<HistoryChange> burst = [];
+            var before = first.Interval.Before(first, previous.GetValueOrDefault(first.Interval.Part));
+            entries.Add(new(first.Time, before, burst) { Helm = command });
+            return burst;
+        }
     }
+
+    private static Dictionary<HistoryChange, HelmOperation> CommandsOf(List<HistoryChange> changes)
+    {
+        var commands = new Dictionary<HistoryChange, HelmOperation>(ReferenceEqualityComparer.Instance);
+        foreach (var (operation, own) in ReleaseHistory.Find(changes))
+        {
+            own.ForEach(change => commands.TryAdd(change, operation));
+        }
+
+        return commands;
+    }
+
+    // The deletion of a namespace starts an entry, so that the moment just before it is listed.
+    private static bool Continues(List<HistoryChange> burst, HistoryChange change) =>
+        change is { Statement: null, IsNamespaceDeletion: false }
+        && burst[0].Statement is null
+        && change.Time - burst[^1].Time <= s_pause
+        && change.Time - burst[0].Time <= s_longestBurst;
 
     // If the store has neither, the first query reports that.
     private List<ItemPath?> Everything()

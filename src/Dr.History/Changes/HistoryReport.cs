@@ -20,9 +20,12 @@ public sealed record HistoryReport(
         new Dictionary<string, DateTimeOffset>();
 }
 
-/// <summary>Changes of one kind that follow each other closely.</summary>
+/// <summary>The changes of one Helm command, or changes of one kind that follow each other closely.</summary>
 /// <param name="Before">The option of <c>restore</c> that gives the state just before them, with its value.</param>
-public sealed record HistoryEntry(DateTimeOffset Time, string Before, IReadOnlyList<HistoryChange> Changes);
+public sealed record HistoryEntry(DateTimeOffset Time, string Before, IReadOnlyList<HistoryChange> Changes)
+{
+    public HelmOperation? Helm { get; init; }
+}
 
 /// <summary>One change of one item.</summary>
 /// <param name="Name">As <c>ls</c> prints it.</param>
@@ -49,6 +52,17 @@ public sealed record HistoryChange(string Part, string Name, ChangeType Change, 
     /// <summary>Dr cannot decode the value, so its labels are unknown, and a change may concern only its status.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsUndecoded { get; init; }
+
+    [JsonIgnore]
+    public bool IsHelmRecord => Origin.Revision is not null;
+
+    internal ChangeOrigin Origin { get; init; } = ChangeOrigin.Unknown;
+
+    /// <summary>Kubernetes usually makes such a change by itself, and the query names neither the object nor its type.</summary>
+    internal bool IsOfController { get; init; }
+
+    internal bool IsNamespaceDeletion =>
+        this is { Change: ChangeType.Deleted, IsRoutine: false, IsCompared: false } && Name == $"Namespace/{Namespace}";
 
     internal HistoryInterval Interval { get; init; } = null!;
 

@@ -69,7 +69,7 @@ internal sealed class KeyspaceHistory(
         );
     }
 
-    private static IEnumerable<HistoryChange> Between(
+    private IEnumerable<HistoryChange> Between(
         Item? before,
         Item? after,
         DateTimeOffset time,
@@ -103,6 +103,8 @@ internal sealed class KeyspaceHistory(
                 Namespace = item.Object?.Type == ApiTypes.Namespaces ? item.Object.Name : item.Object?.Namespace,
                 IsNamed = item.IsNamed,
                 IsUndecoded = item.IsUndecoded,
+                Origin = item.Origin,
+                IsOfController = IsOfController(before, item) && !IsAskedFor(item),
                 IsRoutine =
                     item.IsRoutine
                     || before?.Value.IsTerminating == true
@@ -114,6 +116,15 @@ internal sealed class KeyspaceHistory(
             },
         ];
     }
+
+    private static bool IsOfController(Item? before, Item item) =>
+        item.Origin.IsDerived
+        || (before is { Origin.IsBound: false } && item.Origin.IsBound)
+        || (before is null && item.Object is { Type.Name: "serviceaccounts", Name: "default" });
+
+    private bool IsAskedFor(Item item) =>
+        item.IsNamed
+        || (query is { Name.Length: > 0 } && ObjectSelection.NamesTypeAmong(query.Name, [item.Object!.Type]));
 
     private async Task<Dictionary<string, Item>> ReadPointAsync(
         RestoreSource.FromPoint point,
@@ -173,6 +184,7 @@ internal sealed class KeyspaceHistory(
             ? new(key, _names.Of(name), name, value with { Outline = null })
             {
                 IsNamed = _selection.Names(name),
+                Origin = ChangeOrigin.Of(name, value, bytes),
                 IsUndecoded = isUndecoded,
                 IsRoutine = name.Type.Kind is "Lease" or "Event" && !_selection.Names(name),
                 Bytes = keepsValues && ObjectText.MayBeShown(name.Type) ? bytes.ToArray() : null,
@@ -188,6 +200,8 @@ internal sealed class KeyspaceHistory(
         public bool IsRoutine { get; init; }
 
         public bool IsUndecoded { get; init; }
+
+        public ChangeOrigin Origin { get; init; } = ChangeOrigin.Unknown;
 
         public byte[]? Bytes { get; init; }
     }

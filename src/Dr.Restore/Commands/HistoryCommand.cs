@@ -22,7 +22,7 @@ internal sealed class HistoryCommand : DrCommand
 
     private readonly Option<bool> _all = new("--all")
     {
-        Description = "also list Leases, Events and changes of a status",
+        Description = "also list the changes of controllers, Leases, Events and changes of a status",
     };
 
     private readonly Option<bool> _patch = new("--patch")

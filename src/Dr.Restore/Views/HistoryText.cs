@@ -24,7 +24,7 @@ internal static class HistoryText
 
         foreach (var entry in report.Entries)
         {
-            yield return $"{Time(entry.Time)}  {entry.Before, -30}  {Describe(entry.Changes)}{(entry.Changes[0].IsCompared ? " (at some time before this point)" : "")}";
+            yield return $"{Time(entry.Time)}  {entry.Before, -30}  {Describe(entry)}{(entry.Changes[0].IsCompared ? " (at some time before this point)" : "")}";
             if (!isDetailed)
             {
                 continue;
@@ -50,6 +50,24 @@ internal static class HistoryText
         yield return $"{HumanText.Count(report.Entries.Sum(entry => (long)entry.Changes.Count), "change")} since {Time(report.Since)}"
             + (report.Hidden > 0 ? $", and {report.Hidden} more with --all" : "")
             + $"; stored: {string.Join(", ", report.Until.Select(part => $"{part.Key} up to {Time(part.Value)}"))}";
+    }
+
+    private static string Describe(HistoryEntry entry)
+    {
+        if (entry.Helm is not { } helm)
+        {
+            return Describe(entry.Changes);
+        }
+
+        var command = helm.Command == HelmCommand.UpgradeOrRollback ? "upgrade or rollback" : helm.Command.Word();
+        var revisions = string.Join(" to ", new[] { helm.From, helm.To }.OfType<int>());
+        var status = helm.Status is null or "deployed" ? "" : $" ({helm.Status})";
+        var objects = entry
+            .Changes.Where(change => !change.IsHelmRecord)
+            .GroupBy(change => change.Change)
+            .Select(changes => Describe([.. changes]))
+            .DefaultIfEmpty("no object changed");
+        return $"helm {command} {helm.Release}, revision {revisions}{status}: {string.Join("; ", objects)}";
     }
 
     private static string Describe(IReadOnlyList<HistoryChange> changes)

@@ -72,7 +72,7 @@ public sealed class ObjectSelection
         name.Type.Name is "namespaces" or "customresourcedefinitions.apiextensions.k8s.io";
 
     /// <summary>Whether an entry is limited to one of these types.</summary>
-    internal static bool NamesTypeAmong(string entry, IReadOnlyList<ResourceType> types) =>
+    public static bool NamesTypeAmong(string entry, IReadOnlyList<ResourceType> types) =>
         entry
             .Split(',')
             .Select(Parse)
