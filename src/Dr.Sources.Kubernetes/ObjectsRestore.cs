@@ -101,6 +101,9 @@ internal sealed class ObjectsRestore(RestoreSetup setup) : IRestorePart
 
     public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) => ObjectItems.Rows(plan, report);
 
+    public PartEffect EffectOf(RestorePlan plan, RestoreReport report, IReadOnlyList<JournalEntry> entries) =>
+        ObjectsEffect.Of(plan, report, entries);
+
     public RestoreReport Observe(RestoreReport report, RestorePlan plan, IReadOnlyList<JournalEntry> entries)
     {
         var seen = entries.FactsOf<ObjectsObservation>(ObjectsSteps.Verify);

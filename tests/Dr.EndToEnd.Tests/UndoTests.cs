@@ -255,6 +255,62 @@ public sealed class UndoTests : IAsyncLifetime
         Assert.Equal("with-data", await KubectlAsync("get pvc/data -o jsonpath={.spec.volumeName}"));
     }
 
+    [Fact]
+    public async Task History_has_one_entry_for_each_command_of_Helm_although_its_records_are_encrypted()
+    {
+        using var service = await _objects.FollowAsync(Cancellation);
+        await HelmAsync($"install blog {LabGitea.Chart} --set nodes=null");
+        await HelmAsync($"upgrade blog {LabGitea.Chart} --set nodes=null,nodePort=30301");
+        await HelmAsync("rollback blog");
+        await HelmAsync("uninstall blog");
+        // Returns when the changes up to now are stored.
+        (await RunAsync("restore namespace/shop --dry-run")).AssertExitCode(0);
+
+        var history = (await RunAsync("history namespace/shop")).AssertExitCode(0).Output;
+
+        var rows = history
+            .Split('\n')
+            .Where(line => line.Contains("  --at", StringComparison.Ordinal))
+            .Select(line => line.Split("  ", StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+            .ToList();
+        Assert.Equal(
+            [
+                "helm install shop/blog, revision 1",
+                "helm upgrade or rollback shop/blog, revision 1 to 2",
+                "helm upgrade or rollback shop/blog, revision 2 to 3",
+                "helm uninstall shop/blog, revision 3",
+            ],
+            rows.Select(row => row[2].Split(':')[0])
+        );
+        Assert.Contains(
+            "nodePort: 30301",
+            (await RunAsync($"get latest service/gitea -n shop {rows[2][1]}")).Output,
+            StringComparison.Ordinal
+        );
+
+        async Task HelmAsync(string line) =>
+            (
+                await StockTools.RunAsync(
+                    Path.Combine(Lab.Root, "eng/conda-tool.sh"),
+                    ["helm", "--kubeconfig", _server.Kubeconfig, "-n", "shop", .. line.Split(' ')],
+                    cancellationToken: Cancellation
+                )
+            ).Succeeded();
+    }
+
+    [Fact]
+    public async Task A_restore_says_that_it_wrote_nothing_unless_it_wrote_at_least_a_Secret()
+    {
+        (await Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
+        Assert.StartsWith("nothing was written", await HeadlineAsync(), StringComparison.Ordinal);
+
+        await KubectlAsync($"delete {Record}");
+        Assert.Equal("restored and verified", await HeadlineAsync());
+
+        async Task<string> HeadlineAsync() =>
+            $"{(await RunAsync("restore namespace/shop --from latest --yes --json")).Json["headline"]}";
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _objects.DisposeAsync();

@@ -89,7 +89,7 @@ public sealed class WorkloadWaitTests : IAsyncDisposable
             ["Deployment/default/good", "Deployment/default/idle", "Pod/default/finished"],
             Workloads(resumed)["ready"]!.AsArray().Select(name => $"{name}")
         );
-        Assert.StartsWith("INCOMPLETE", $"{resumed.Json["headline"]}", StringComparison.Ordinal);
+        Assert.StartsWith("the application does not work", $"{resumed.Json["headline"]}", StringComparison.Ordinal);
         Assert.DoesNotContain(Leak, resumed.Output + resumed.Error, StringComparison.Ordinal);
     }
 
@@ -172,6 +172,28 @@ public sealed class WorkloadWaitTests : IAsyncDisposable
 
         async Task<string> WhyNotCheckedAsync(string options) =>
             $"{Workloads(await RestoreAsync(0, $"deploy/web --overwrite {options}"))["notChecked"]}";
+    }
+
+    [Fact]
+    public async Task The_headline_covers_the_workloads_that_were_left_alone_and_says_if_nothing_was_written()
+    {
+        await StartAsync(s_controllers, Node, Workload("Deployment", "web"));
+        await SetStatusAsync("web", Crashing);
+        Assert.Equal("doesNotWork", State(await RestoreAsync(0, "deploy/web")));
+
+        await SetStatusAsync("web", Ready);
+        await KubectlAsync("rollout status deploy/web");
+        Assert.Equal(
+            "nothing was written: the items exist already; the application works",
+            $"{(await RestoreAsync(0, "deploy/web")).Json["headline"]}"
+        );
+        Assert.Equal("notChecked", State(await RestoreAsync(0, "deploy/web --overwrite --wait 0")));
+
+        await KubectlAsync("scale deploy/web --replicas=0");
+        (await _objects.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
+        Assert.Equal("notChecked", State(await RestoreAsync(0, "deploy/web")));
+
+        static string State(ProgramResult run) => $"{run.Json["application"]!["state"]}";
     }
 
     public async ValueTask DisposeAsync()

@@ -238,9 +238,11 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
         );
         var known = PointFindings.OfCapture(source, Catalog, plan, report.Findings);
         report = report with { Findings = [.. report.Findings, .. known], CaptureFindings = known };
-        report = report.WithRows(
-            RestoreOutcome.Rows(plan.Items, [.. parts.SelectMany(part => part.Rows(plan, report))])
-        );
+        report = report with
+        {
+            Rows = RestoreOutcome.Rows(plan.Items, [.. parts.SelectMany(part => part.Rows(plan, report))]),
+        };
+        report = report.WithRows(report.Rows, parts.ConvertAll(part => part.EffectOf(plan, report, entries)));
         folder.Write(report);
         return report;
     }

@@ -7,23 +7,26 @@ namespace Dr.Recovery;
 /// <param name="Code">Null for exit code 0.</param>
 public sealed record RestoreOutcome(ErrorCode? Code, string Headline)
 {
+    /// <summary>Null if no part has looked at an application. It does not affect the exit code.</summary>
+    public ApplicationHealth? Application { get; init; }
+
     /// <param name="findings">Those about the restored data.</param>
-    public static RestoreOutcome Of(IReadOnlyList<RestoreItem> rows, IReadOnlyList<Finding> findings)
+    public static RestoreOutcome Of(
+        IReadOnlyList<RestoreItem> rows,
+        IReadOnlyList<Finding> findings,
+        params IReadOnlyList<PartEffect> effects
+    )
     {
-        var missed = rows.Where(row => row.State != ItemState.Reached)
-            .CountBy(row => row.State)
-            .Select(group => $"{group.Value} {Describe(group.Key)}")
-            .ToList();
-        return findings.Any(finding => finding.IsDamage)
-                ? new(ErrorCode.Damaged, "DAMAGED: this is not what was captured, see the findings")
-            : rows.Count == 0 ? new(ErrorCode.Degraded, "INCOMPLETE: nothing was restored")
-            : missed.Count > 0 ? new(ErrorCode.Degraded, $"INCOMPLETE: {string.Join(", ", missed)}; see the items")
-            : findings.Any(finding => finding.IsDegrading) ? new(ErrorCode.Degraded, "DEGRADED: see the findings")
-            : rows.FirstOrDefault(row => row.IsDryRun) is { } dryRun
-                ? new(null, $"dry run passed; {dryRun} not written")
-            : rows.Count(row => row.IsKept) is > 0 and var kept
-                ? new(null, $"restored and verified; {kept} kept as found")
-            : new(null, "restored and verified");
+        var items = OfItems(rows, findings, hasWritten: effects.Count == 0 || effects.Any(effect => effect.HasWritten));
+        var application = HealthOf(rows, effects, items.Code);
+        var headline = (items.Code, application?.State) switch
+        {
+            (_, null) or (ErrorCode.Damaged, _) => items.Headline,
+            (null, ApplicationState.DoesNotWork) => $"{application}",
+            (null, _) or (_, ApplicationState.NotChecked) => $"{items.Headline}; {application}",
+            _ => $"{application}; {Shortfall(rows)}",
+        };
+        return items with { Headline = headline, Application = application };
     }
 
     /// <summary>
@@ -58,4 +61,81 @@ public sealed record RestoreOutcome(ErrorCode? Code, string Headline)
             ItemState.NotChecked => "not checked",
             _ => "not restored",
         };
+
+    private static RestoreOutcome OfItems(
+        IReadOnlyList<RestoreItem> rows,
+        IReadOnlyList<Finding> findings,
+        bool hasWritten
+    )
+    {
+        if (findings.Any(finding => finding.IsDamage))
+        {
+            return new(ErrorCode.Damaged, "DAMAGED: this is not what was captured, see the findings");
+        }
+
+        if (rows.Count == 0)
+        {
+            return new(ErrorCode.Degraded, "INCOMPLETE: nothing was restored");
+        }
+
+        if (rows.Any(row => row.State != ItemState.Reached))
+        {
+            return new(
+                ErrorCode.Degraded,
+                $"INCOMPLETE: {(hasWritten ? "" : "nothing was written; ")}{Shortfall(rows)}"
+            );
+        }
+
+        if (findings.Any(finding => finding.IsDegrading))
+        {
+            return new(ErrorCode.Degraded, $"DEGRADED: {Shortfall(rows)}");
+        }
+
+        if (rows.FirstOrDefault(row => row.IsDryRun) is { } dryRun)
+        {
+            return new(null, $"dry run passed; {dryRun} not written");
+        }
+
+        var result = hasWritten ? "restored and verified" : "nothing was written: the items exist already";
+        var kept = rows.Count(row => row.IsKept);
+        return new(null, kept > 0 ? $"{result}; {kept} kept as found" : result);
+    }
+
+    private static string Shortfall(IReadOnlyList<RestoreItem> rows)
+    {
+        var missed = rows.Where(row => row.State != ItemState.Reached)
+            .CountBy(row => row.State)
+            .Select(group => $"{group.Value} {Describe(group.Key)}")
+            .ToList();
+        return missed.Count > 0 ? $"{string.Join(", ", missed)}; see the items" : "see the findings";
+    }
+
+    private static ApplicationHealth? HealthOf(
+        IReadOnlyList<RestoreItem> rows,
+        IReadOnlyList<PartEffect> effects,
+        ErrorCode? code
+    )
+    {
+        var checks = effects.SelectMany(effect => effect.Checks).ToList();
+        if (checks.Count == 0)
+        {
+            return null;
+        }
+
+        // Pods also become ready on the wrong data, or without their Service.
+        if (rows.MaxBy(row => row.State) is { State: > ItemState.Older } missed)
+        {
+            checks.Add(new(ApplicationState.NotChecked, $"{missed} is {Describe(missed.State)}"));
+        }
+
+        if (code == ErrorCode.Damaged)
+        {
+            checks.Add(new(ApplicationState.NotChecked, "its data is damaged"));
+        }
+
+        return checks.MaxBy(check => check.State)! with
+        {
+            FilesAsOf = effects.Min(effect => effect.FilesAsOf),
+        };
+    }
 }

@@ -19,6 +19,9 @@ public sealed record RestoreReport : Sectioned
 
     public string Headline { get; init; } = "";
 
+    /// <inheritdoc cref="RestoreOutcome.Application"/>
+    public ApplicationHealth? Application { get; init; }
+
     /// <summary>An item was not reached, or there are warnings: exit code 3. Preflight findings do not count.</summary>
     public bool Degraded { get; init; }
 
@@ -57,15 +60,16 @@ public sealed record RestoreReport : Sectioned
     public IReadOnlyList<string> MustBeRestarted { get; init; } = [];
 
     /// <summary>This report with its rows, and the fields that follow from them.</summary>
-    public RestoreReport WithRows(IReadOnlyList<RestoreItem> rows)
+    public RestoreReport WithRows(IReadOnlyList<RestoreItem> rows, params IReadOnlyList<PartEffect> effects)
     {
-        var (code, headline) = RestoreOutcome.Of(rows, Problems);
+        var outcome = RestoreOutcome.Of(rows, Problems, effects);
         return this with
         {
             Rows = rows,
-            Headline = headline,
-            Degraded = code is not null,
-            Damaged = code == ErrorCode.Damaged,
+            Headline = outcome.Headline,
+            Application = outcome.Application,
+            Degraded = outcome.Code is not null,
+            Damaged = outcome.Code == ErrorCode.Damaged,
         };
     }
 }

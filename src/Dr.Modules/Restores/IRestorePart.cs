@@ -52,4 +52,8 @@ public interface IRestorePart
 
     /// <summary>The state of its items according to those observations. An item without a row counts as not restored. Pure.</summary>
     IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report);
+
+    /// <summary>What it has done to the target. The report has the rows of all parts. Pure.</summary>
+    PartEffect EffectOf(RestorePlan plan, RestoreReport report, IReadOnlyList<JournalEntry> entries) =>
+        new(HasWritten: true);
 }

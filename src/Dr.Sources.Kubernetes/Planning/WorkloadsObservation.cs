@@ -9,6 +9,12 @@ public sealed record WorkloadsObservation(IReadOnlyList<string> Ready, IReadOnly
     /// <summary>Why the workloads were not checked; null if they were.</summary>
     public string? NotChecked { get; init; }
 
+    /// <summary>The selected workloads that the run has not waited for, as they were at its end; null if there are none.</summary>
+    public WorkloadsObservation? Others { get; init; }
+
+    /// <summary>Those that are ready only because they are scaled to 0, and that the application may need; null if there are none.</summary>
+    public IReadOnlyList<string>? Stopped { get; init; }
+
     /// <summary>There was no workload to wait for.</summary>
     [JsonIgnore]
     public bool IsEmpty => NotChecked is null && Ready.Count + NotReady.Count == 0;

@@ -17,6 +17,9 @@ internal sealed class SecretWriter(ApiClient client, ObjectsInventory inventory,
     private static readonly TimeSpan s_tokenTimeout = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>How many Secrets it has created or replaced.</summary>
+    public int Written { get; private set; }
+
     // Then it is restored whole, and StoredOwnership links it to its owners.
     private bool IsResolved => inventory.Resolved is not null;
 
@@ -124,6 +127,7 @@ internal sealed class SecretWriter(ApiClient client, ObjectsInventory inventory,
         }
 
         await client.ReplaceAsync(name, JsonSerializer.SerializeToUtf8Bytes(existing), cancellationToken, previous);
+        Written++;
         return null;
     }
 
@@ -184,20 +188,18 @@ internal sealed class SecretWriter(ApiClient client, ObjectsInventory inventory,
             );
     }
 
-    private async Task<JsonObject> CreateAsync(
-        ObjectName name,
-        JsonObject secret,
-        CancellationToken cancellationToken
-    ) =>
-        (
-            await client.CreateAsync(
-                ApiTypes.Secrets,
-                name.Namespace,
-                JsonSerializer.SerializeToUtf8Bytes(secret),
-                ApiWrite.Plain,
-                cancellationToken
-            )
-        ).ToJson();
+    private async Task<JsonObject> CreateAsync(ObjectName name, JsonObject secret, CancellationToken cancellationToken)
+    {
+        var created = await client.CreateAsync(
+            ApiTypes.Secrets,
+            name.Namespace,
+            JsonSerializer.SerializeToUtf8Bytes(secret),
+            ApiWrite.Plain,
+            cancellationToken
+        );
+        Written++;
+        return created.ToJson();
+    }
 
     // An owner reference holds the uid of an object that is gone, and the cluster would delete the Secret for it.
     private JsonObject Portable(ObjectName name, JsonObject served)

@@ -58,7 +58,7 @@ internal sealed class SecretsAction(TargetCluster target, ReplacedObjects replac
         Refusals.StopRollback(context.Plan, findings);
         return StepOutcome.With(
             $"{written} of {HumanText.Count(found.Count, "Secret")} restored",
-            new RestoredSecrets(written),
+            new RestoredSecrets(written, writer.Written),
             FindingList.Shorten(findings)
         );
 
@@ -110,4 +110,5 @@ internal sealed class SecretsAction(TargetCluster target, ReplacedObjects replac
 }
 
 /// <summary>How many Secrets have the data of the point.</summary>
-internal sealed record RestoredSecrets(int Secrets);
+/// <param name="Written">How many of them the step has created or replaced; null in a run of an earlier release.</param>
+internal sealed record RestoredSecrets(int Secrets, int? Written = null);

@@ -36,11 +36,6 @@ internal sealed class WaitAction(TargetCluster target, TimeProvider clock) : ISt
         var refused = context.Facts<WaveResult>(ObjectsSteps.Load).NotWritten;
         var written = listed.Written.ExceptBy(refused, pair => pair.Key).Select(pair => pair.Value).ToHashSet();
         var claims = IRestoredVolumes.ClaimsIn(context).ToHashSet();
-        if (written.Count + claims.Count == 0)
-        {
-            return new([], []);
-        }
-
         if (target.Inventory.Wait is not { Ticks: > 0 } limit)
         {
             return NotChecked("--wait is 0");
@@ -52,14 +47,21 @@ internal sealed class WaitAction(TargetCluster target, TimeProvider clock) : ISt
         try
         {
             var path = ApiPath.With(ApiPath.Of(ApiTypes.Nodes, null), ("limit", "1"));
-            return (await client.GetJsonAsync("list nodes", path, cancellationToken)).ListAt("items").Count == 0
-                ? NotChecked("the cluster has no nodes")
-                : await PollAsync(reader, limit, context, cancellationToken);
+            if ((await client.GetJsonAsync("list nodes", path, cancellationToken)).ListAt("items").Count == 0)
+            {
+                return NotChecked("the cluster has no nodes");
+            }
+
+            var seen = await PollAsync(reader, limit, context, cancellationToken);
+            return await new ApplicationWorkloads(client, context.Plan, written).AddAsync(seen, cancellationToken);
         }
         catch (ClusterException exception) when (exception.Kind == ClusterErrorKind.Forbidden)
         {
             return NotChecked(exception.Message);
         }
+
+        WorkloadsObservation NotChecked(string reason) =>
+            new([], []) { NotChecked = written.Count + claims.Count > 0 ? reason : null };
     }
 
     private async Task<WorkloadsObservation> PollAsync(
@@ -106,8 +108,6 @@ internal sealed class WaitAction(TargetCluster target, TimeProvider clock) : ISt
                     )),
             ]
         );
-
-    private static WorkloadsObservation NotChecked(string reason) => new([], []) { NotChecked = reason };
 
     private static Finding NotReady(UnreadyWorkload workload, StepContext context) =>
         new(

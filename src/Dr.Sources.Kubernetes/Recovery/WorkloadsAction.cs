@@ -3,6 +3,7 @@ using Dr.Infrastructure.Wording;
 using Dr.LiveCluster.Workloads;
 using Dr.Modules.Restores;
 using Dr.Recovery.Running;
+using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.Sources.Kubernetes.Recovery;
@@ -22,9 +23,14 @@ internal sealed class WorkloadsAction(TargetCluster target) : IStepAction
             .Objects.Where(item => types.Contains(item.Name.Type.Name) && !item.IsKept(target.Inventory))
             .ExceptBy(context.Plan.RequiredObjects.Selection?.Stopped ?? [], item => $"{item.Name}")
             .ToDictionary(item => $"{item.Name}", item => Workload.NameOf(item.Name));
+        var defaults = staged.Objects.Count(item =>
+            !item.WasThere
+            && RestoreRules.IsEveryClusters(item.Name)
+            && RestoreRules.IsUntouched(item.Name, staged.Read(item))
+        );
         return StepOutcome.With(
             HumanText.Count(written.Count, "workload"),
-            new ListedWorkloads(written, await ReadRunningAsync(context, cancellationToken)),
+            new ListedWorkloads(written, await ReadRunningAsync(context, cancellationToken)) { Defaults = defaults },
             []
         );
     }
@@ -53,4 +59,8 @@ internal sealed class WorkloadsAction(TargetCluster target) : IStepAction
 
 /// <param name="Written">By <see cref="ObjectName"/>: the <see cref="Workload.Name"/>.</param>
 /// <param name="EarlierPods">The UIDs of the pods that were running with a claim whose files are to be restored.</param>
-internal sealed record ListedWorkloads(IReadOnlyDictionary<string, string> Written, IReadOnlyList<string> EarlierPods);
+internal sealed record ListedWorkloads(IReadOnlyDictionary<string, string> Written, IReadOnlyList<string> EarlierPods)
+{
+    /// <summary>How many objects the run writes just as the cluster creates them, such as the service account <c>default</c>.</summary>
+    public int Defaults { get; init; }
+}

@@ -148,6 +148,9 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
 
     public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) => VolumeItems.Rows(plan, report);
 
+    public PartEffect EffectOf(RestorePlan plan, RestoreReport report, IReadOnlyList<JournalEntry> entries) =>
+        VolumesEffect.Of(plan, report);
+
     private TargetApi ApiOf(Inventory inventory) => new(inventory, setup);
 
     private TargetCheck CheckOf(Inventory inventory, RestoreSource.FromPoint point, Rollback? beforeStop) =>

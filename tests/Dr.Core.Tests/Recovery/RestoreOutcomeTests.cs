@@ -23,6 +23,57 @@ public sealed class RestoreOutcomeTests
         );
     }
 
+    [Theory]
+    [InlineData(
+        ItemState.Reached,
+        ApplicationState.Works,
+        "restored and verified; the application works, with the files of 1970"
+    )]
+    [InlineData(ItemState.Older, ApplicationState.Works, "the application works, with the files of 1970")]
+    [InlineData(ItemState.Older, ApplicationState.DoesNotWork, "the application does not work: why; 1 older")]
+    [InlineData(ItemState.Reached, ApplicationState.DoesNotWork, "the application does not work: why")]
+    [InlineData(
+        ItemState.Reached,
+        ApplicationState.NotChecked,
+        "restored and verified; the application is not known to work: why"
+    )]
+    [InlineData(
+        ItemState.NotChecked,
+        ApplicationState.Works,
+        "INCOMPLETE: 1 not checked; see the items; the application is not known"
+    )]
+    [InlineData(
+        ItemState.NotRestored,
+        ApplicationState.Works,
+        "INCOMPLETE: 1 not restored; see the items; the application is not known"
+    )]
+    public void The_worst_check_of_the_application_changes_the_headline_and_not_the_exit_code(
+        ItemState state,
+        ApplicationState check,
+        string headline
+    )
+    {
+        RestoreItem[] rows = [s_etcd, s_volume with { State = state }];
+        var workloads = new PartEffect(HasWritten: false) { Checks = [new(ApplicationState.Works)] };
+        var files = new PartEffect(HasWritten: true)
+        {
+            Checks = [new(check, "why")],
+            FilesAsOf = DateTimeOffset.UnixEpoch,
+        };
+
+        var outcome = RestoreOutcome.Of(rows, [], workloads, files);
+
+        Assert.StartsWith(headline, outcome.Headline, StringComparison.Ordinal);
+        Assert.Equal(RestoreOutcome.Of(rows, []).Code, outcome.Code);
+    }
+
+    [Fact]
+    public void A_run_that_wrote_nothing_says_so() =>
+        Assert.Equal(
+            new(null, "nothing was written: the items exist already"),
+            RestoreOutcome.Of([s_volume], [], new PartEffect(HasWritten: false))
+        );
+
     [Fact]
     public void Surviving_data_that_is_kept_is_a_success_even_if_that_of_the_point_would_be_older()
     {
