@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Dr.Application.Configuration;
 using Dr.Infrastructure.Hosts;
+using Dr.Modules.Sources;
 using Dr.Randomness;
 using Dr.Restore;
 using Dr.Service;
@@ -26,7 +27,13 @@ internal sealed class VolumeFixture : IDisposable
 
     private readonly ApiServer _server;
 
-    private VolumeFixture(ApiServer server, string resticFolder, TimeSpan stallTimeout, EngineCatalog engines)
+    private VolumeFixture(
+        ApiServer server,
+        string resticFolder,
+        TimeSpan stallTimeout,
+        EngineCatalog engines,
+        ISourceModule[] modules
+    )
     {
         _server = server;
         var tools = new VolumeTools(resticFolder, TimeProvider.System, new SystemRandomSource())
@@ -47,6 +54,7 @@ internal sealed class VolumeFixture : IDisposable
             [
                 .. SourceModules.BuiltIn.Where(module => module is not VolumesModule),
                 new VolumesModule(tools) { Engines = engines },
+                .. modules,
             ],
         };
         Programs.Reconfigure(
@@ -107,14 +115,16 @@ internal sealed class VolumeFixture : IDisposable
         SharedApiServer servers,
         string? resticFolder = null,
         TimeSpan? stallTimeout = null,
-        EngineCatalog? engines = null
+        EngineCatalog? engines = null,
+        ISourceModule[]? modules = null
     )
     {
         var fixture = new VolumeFixture(
             await servers.GetAsync(),
             resticFolder ?? Path.GetDirectoryName(StockTools.Restic)!,
             stallTimeout ?? TimeSpan.FromHours(1),
-            engines ?? BuiltInEngines.Catalog
+            engines ?? BuiltInEngines.Catalog,
+            modules ?? []
         );
         await fixture.ApplyAsync([
             $"kind: Namespace, metadata: {{name: {fixture.Space}}}",

@@ -77,7 +77,8 @@ internal static class RollbackSteps
         [
             .. steps,
             new RestoreStep(Backup, "back up the restored files", [last], OnlyStores).AfterBarriers(
-                PlanBarrier.Finished
+                PlanBarrier.Finished,
+                PlanBarrier.WorkloadsAwaited
             ),
         ];
     }
@@ -95,7 +96,7 @@ internal static class RollbackSteps
                 .BeforeBarriers(PlanBarrier.Staged),
             new RestoreStep(StoredClaims.Step, "store the present files of the stopped application", [], OnlyStores)
                 .AfterBarriers(PlanBarrier.Staged, PlanBarrier.ServicesStopped)
-                .BeforeBarriers(PlanBarrier.PresentStored),
+                .BeforeBarriers(PlanBarrier.PresentStored, PlanBarrier.StateRestored),
         ];
 
     private static IEnumerable<Decision> Decisions(RestorePlan plan)

@@ -49,13 +49,7 @@ internal sealed class ClaimFiles(VolumeTools tools, TargetApi api)
             withFiles,
             stopsPods: plan.Inventory.Rollback is not null
         );
-        if (volumes.Fills.Where(fill => fill.IsNew).ToList() is [_, ..] fills)
-        {
-            using var client = await api.ConnectAsync(cancellationToken);
-            var classes = await client.ListAsync(ApiTypes.StorageClasses, item => item, cancellationToken);
-            fills.ForEach(fill => FillPlanner.RequireProvisioner(fill, classes, cluster));
-        }
-
+        await RequireProvisionersAsync(volumes, cluster, cancellationToken);
         var hosts = plan.Inventory.Hosts.ToList();
         foreach (
             var node in volumes.Targets.Select(target => target.Node).Except(hosts.Select(host => host.Name)).ToList()
@@ -86,6 +80,20 @@ internal sealed class ClaimFiles(VolumeTools tools, TargetApi api)
             ],
         };
         return (plan, volumes with { Warnings = [.. unpinned.Select(pair => Unpinned(pair.Snapshot))] });
+    }
+
+    private async Task RequireProvisionersAsync(
+        VolumesRestorePlan volumes,
+        ClusterStorage cluster,
+        CancellationToken cancellationToken
+    )
+    {
+        if (volumes.Fills.Where(fill => fill.IsNew).ToList() is [_, ..] fills)
+        {
+            using var client = await api.ConnectAsync(cancellationToken);
+            var classes = await client.ListAsync(ApiTypes.StorageClasses, item => item, cancellationToken);
+            fills.ForEach(fill => FillPlanner.RequireProvisioner(fill, classes, cluster));
+        }
     }
 
     private async Task<HostEntry> HostOfAsync(

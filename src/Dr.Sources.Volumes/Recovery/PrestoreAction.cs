@@ -23,7 +23,7 @@ internal sealed class PrestoreAction(RollbackBackup backup, TargetApi api) : ISt
             || !cluster.Pods.Any(pod => !pod.IsHelper && pod.Claims.Intersect(claims).Any())
         )
         {
-            return context.Before ?? StepOutcome.Of("not needed: no pod uses the volumes");
+            return context.Before ?? StepOutcome.With("not needed: no pod uses the volumes", new StoredPresent([]), []);
         }
 
         // A hook or a database that the mistake has broken is no obstacle once the pods are gone.
@@ -35,6 +35,6 @@ internal sealed class PrestoreAction(RollbackBackup backup, TargetApi api) : ISt
             .IntersectBy(context.Plan.ReplacedClaims().Select(claim => claim.Name), snapshot => snapshot.Name);
         return unreadable.FirstOrDefault() is { } first
             ? throw StoreAction.Refusal(capture, first.Name)
-            : StepOutcome.Of(NamespaceBackups.Describe(capture));
+            : StepOutcome.With(NamespaceBackups.Describe(capture), new StoredPresent([.. capture.Snapshots()]), []);
     }
 }

@@ -116,7 +116,11 @@ internal sealed class RollbackBackup(VolumeTools tools, RestoreSetup setup, Targ
 
     private sealed class StepProgress(StepContext context) : IProgress<RunEvent>
     {
-        public void Report(RunEvent value) => context.Report($"{value.Step}: {value.Text}");
+        public void Report(RunEvent value)
+        {
+            var text = value.Text.Length == 0 ? "" : $"{value.Step}: {value.Text}";
+            context.Progress.Report(value with { Step = context.Step.Id, Kind = RunEventKind.Progressed, Text = text });
+        }
     }
 }
 

@@ -41,7 +41,7 @@ internal sealed class StoreAction(RollbackBackup backup, HostSet hosts, TargetAp
         claims.ForEach(claim => VolumesPlanner.RefuseUsed(claim, cluster.Pods.Where(pod => !pod.IsHelper)));
         var capture = await backup.RunAsync(context, new(claims) { SkipsOthers = true }, cancellationToken);
         RollbackBackup.RequireRepository(capture);
-        var stored = CompleteSnapshots(plan, capture);
+        var stored = CompleteSnapshots(plan, capture).ConvertAll(snapshot => WithParts(snapshot, context));
         foreach (var claim in plan.ReplacedClaims())
         {
             if (
@@ -79,6 +79,30 @@ internal sealed class StoreAction(RollbackBackup backup, HostSet hosts, TargetAp
                 SealedPassword = capture.SealedPassword,
             },
         ];
+
+    // Only a running server shows on which claims it has its log and tablespaces. The undo needs that for the recovery.
+    private static VolumeSnapshot WithParts(VolumeSnapshot stopped, StepContext context)
+    {
+        var restored = context.Plan.Volumes?.Destinations().Select(target => target.Snapshot) ?? [];
+        var running = context
+            .Facts<StoredPresent>(RollbackSteps.Prestore)
+            .Snapshots.Concat(restored)
+            .Where(snapshot => snapshot.Name == stopped.Name)
+            .SelectMany(snapshot => snapshot.Databases ?? [])
+            .Where(database => database.Member is not null)
+            .ToList();
+        return stopped with
+        {
+            Databases = stopped
+                .Databases?.Select(database =>
+                    database with
+                    {
+                        Parts = running.Find(seen => seen.Path == database.Path)?.Parts,
+                    }
+                )
+                .ToList(),
+        };
+    }
 
     /// <summary>Whether the directory of a volume does not exist, so that there is nothing to store.</summary>
     private async Task<bool> IsMissingAsync(RestorePlan plan, PlannedClaim claim, CancellationToken cancellationToken)
