@@ -26,6 +26,7 @@ internal sealed class ApplicationHistory(Timeline timeline, string space, int or
         {
             choice.Objects.Remove(key);
             choice.Losses.Remove(key);
+            choice.SideEffects.Remove(key);
             if (timeline.Unmarked(key, order) is { } state)
             {
                 choice.Add(state, state.Space == space ? ObjectRole.Selected : ObjectRole.Related, order);

@@ -58,8 +58,8 @@ internal sealed class MistakeSearch(Timeline timeline, int item, ObjectSelection
     /// <summary>The longest pause between the deletions of one mistake.</summary>
     public static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
 
-    // kubectl sends at least five requests a second. Whatever happens between two such deletions, they are of one command.
-    private static readonly TimeSpan s_sameCommand = TimeSpan.FromSeconds(1);
+    /// <summary>kubectl sends at least five requests a second. Whatever happens between two such deletions, they are of one command.</summary>
+    public static readonly TimeSpan SameCommand = TimeSpan.FromSeconds(1);
 
     // Controllers create and delete objects for single tasks.
     private static readonly TimeSpan s_shortLife = TimeSpan.FromHours(1);
@@ -188,7 +188,7 @@ internal sealed class MistakeSearch(Timeline timeline, int item, ObjectSelection
             }
 
             var (first, second) = root.Order < edge.Order ? (root, edge) : (edge, root);
-            var isQuick = second.Time - first.Time <= s_sameCommand;
+            var isQuick = second.Time - first.Time <= SameCommand;
             var isLate = first.Start.IsLate || second.Start.IsLate;
             if (!inScope.Contains(root))
             {

@@ -27,6 +27,9 @@ internal sealed class ObjectChoice(Timeline timeline, bool isCopy = false)
     /// <summary>By key: the last deletion of an object in the scope. Some of these are among <see cref="Objects"/>.</summary>
     public Dictionary<string, (Removal Removal, LossKind Kind)> Losses { get; } = [];
 
+    /// <summary>By key: the objects that the mistake has created or changed, and that stay so.</summary>
+    public Dictionary<string, SideEffect> SideEffects { get; } = [];
+
     /// <summary>Adds each object of a mistake as it was before its own removal began, or before the removal that has caused it.</summary>
     /// <param name="withSurvivors">Whether the other objects of the item are added too, as they were when the mistake began.</param>
     public void AddMistake(int item, Mistake mistake, bool withSurvivors)

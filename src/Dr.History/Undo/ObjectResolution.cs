@@ -23,6 +23,7 @@ public sealed class ObjectResolution : IDisposable
     private readonly TimelineReader _reader;
     private readonly StateDecoder _decoder;
     private readonly UnreadHistory _unread;
+    private readonly Incidents _incidents;
     private Timeline? _timeline;
     private Mistake?[] _mistakes;
     private bool _isCurrent;
@@ -35,6 +36,7 @@ public sealed class ObjectResolution : IDisposable
         _mistakes = new Mistake?[_items.Count];
         _names = new(history.Types);
         _unread = new(history);
+        _incidents = new(request, _selections);
         _reader = new(_selections, history.Types, history.Scratch);
         _decoder = new(_reader, sandbox, _selections);
     }
@@ -100,7 +102,11 @@ public sealed class ObjectResolution : IDisposable
             _unread.Add("earlier", exception);
         }
 
-        await WidenAsync(outcomes.SelectMany(outcome => outcome.Mistake?.Members ?? []), cancellationToken);
+        await WidenAsync(
+            outcomes.SelectMany(outcome => outcome.Mistake?.Members ?? []),
+            _incidents.Of(outcomes.ConvertAll(outcome => outcome.Mistake)),
+            cancellationToken
+        );
         outcomes = Evaluate();
         _mistakes = [.. outcomes.Select(outcome => outcome.Mistake)];
         var found = new Dictionary<ItemPath, HistoryChange?>();
@@ -147,10 +153,15 @@ public sealed class ObjectResolution : IDisposable
         var end = source.Replays.GetValueOrDefault(RestoreParts.Etcd)?.End;
         if (isNamed)
         {
-            await ReadFromAsync(source, cancellationToken);
+            await new NamedStateReader(_history, _reader, _unread, PrependAsync).ReadAsync(
+                source,
+                IsCopy,
+                cancellationToken
+            );
             var order = _timeline!.OrderAfter(end, source.Point.Id);
             await WidenAsync(
                 _timeline.Removals.Where(removal => removal.Order >= order && removal.Facts.Items.Count > 0),
+                _incidents.Since(_timeline, source),
                 cancellationToken
             );
         }
@@ -161,23 +172,9 @@ public sealed class ObjectResolution : IDisposable
         }
 
         var timeline = _timeline!;
-        var choice = new ObjectChoice(_timeline!, IsCopy);
-        foreach (var (item, mistake) in _mistakes.Index().OrderBy(pair => pair.Item is null))
-        {
-            if (mistake is not null)
-            {
-                choice.AddMistake(item, mistake, withSurvivors: !_isCurrent || _request.Options.Overwrite || IsCopy);
-            }
-            else
-            {
-                choice.AddState(
-                    item,
-                    isNamed ? timeline.OrderAfter(end, source.Point.Id) : Timeline.End,
-                    isNamed ? source.At ?? source.Point.StartedAt : null
-                );
-            }
-        }
-
+        var choice = Choose(timeline, source, end);
+        var incidents = isNamed ? _incidents.Since(timeline, source) : _incidents.Of(_mistakes);
+        await Incidents.AccountAsync(incidents, timeline, choice, _decoder, cancellationToken);
         var application = _request.Rollback is { } rollback
             ? new ApplicationHistory(timeline, rollback.Namespace, timeline.OrderAfter(end, source.Point.Id))
             : null;
@@ -198,59 +195,45 @@ public sealed class ObjectResolution : IDisposable
 
     public void Dispose() => _reader.Dispose();
 
-    // Reading all namespaces takes longer, so it is done only for removals and Helm releases that may have reached them.
-    private async Task WidenAsync(IEnumerable<Removal> removals, CancellationToken cancellationToken)
+    private ObjectChoice Choose(Timeline timeline, RestoreSource.FromPoint source, long? end)
     {
-        var hasReleases = _request.Rollback is not null && _reader.States.Any(ApplicationHistory.IsHelmRecord);
-        var isWide = hasReleases || (!IsCopy && removals.Any(removal => removal.Root.MaySpread));
-        foreach (var interval in isWide ? _reader.Widen() : [])
+        var isNamed = _request.State.IsNamed;
+        var choice = new ObjectChoice(timeline, IsCopy);
+        foreach (var (item, mistake) in _mistakes.Index().OrderBy(pair => pair.Item is null))
         {
-            await PrependAsync(interval, cancellationToken);
+            if (mistake is not null)
+            {
+                choice.AddMistake(item, mistake, withSurvivors: !_isCurrent || _request.Options.Overwrite || IsCopy);
+            }
+            else
+            {
+                choice.AddState(
+                    item,
+                    isNamed ? timeline.OrderAfter(end, source.Point.Id) : Timeline.End,
+                    isNamed ? source.At ?? source.Point.StartedAt : null
+                );
+            }
         }
+
+        return choice;
     }
 
-    // What was deleted after the named state is needed only to account for it.
-    private async Task ReadFromAsync(RestoreSource.FromPoint source, CancellationToken cancellationToken)
+    // Reading all namespaces takes longer, so it is done only for removals and Helm releases that may have reached them.
+    private async Task WidenAsync(
+        IEnumerable<Removal> removals,
+        List<Incident> incidents,
+        CancellationToken cancellationToken
+    )
     {
-        try
+        var hasReleases = _request.Rollback is not null && _reader.States.Any(ApplicationHistory.IsHelmRecord);
+        var isWide =
+            hasReleases
+            || (!IsCopy && removals.Any(removal => removal.Root.MaySpread))
+            || incidents.Exists(incident => incident.MaySpread(_timeline!));
+        var times = incidents.SelectMany(incident => incident.Times);
+        foreach (var interval in isWide ? _reader.Widen() : _reader.WidenAround(times))
         {
-            foreach (
-                var interval in IsCopy
-                    ? []
-                    : await _history.IntervalsFromAsync(RestoreParts.Etcd, source.Point, cancellationToken)
-            )
-            {
-                await PrependAsync(interval, cancellationToken);
-            }
-        }
-        catch (DrException exception)
-            when (exception.Code is ErrorCode.Damaged or ErrorCode.NoSuchPoint || exception is KeyException)
-        {
-            _unread.Add("later", exception);
-            _reader.Clear();
-        }
-
-        if (_reader.Intervals.Count == 0)
-        {
-            var replay = source.Replays.GetValueOrDefault(RestoreParts.Etcd);
-            await PrependAsync(new(RestoreParts.Etcd, source, replay, null), cancellationToken);
-        }
-
-        // A point that was taken during an incident must not hide its first deletions.
-        try
-        {
-            if (
-                !IsCopy
-                && source.At - source.Point.StartedAt <= MistakeSearch.Recent
-                && await _history.IntervalBeforeAsync(RestoreParts.Etcd, source.Point, cancellationToken) is { } earlier
-            )
-            {
-                await PrependAsync(earlier, cancellationToken);
-            }
-        }
-        catch (IntegrityException exception)
-        {
-            _unread.Add("earlier", exception);
+            await PrependAsync(interval, cancellationToken);
         }
     }
 

@@ -34,6 +34,16 @@ internal sealed class ObjectState(ObjectName name, string key, StateFacts? facts
     /// <summary>Its place in the timeline: 0 at the start, and the same for all that one comparison has found.</summary>
     public int Order { get; set; }
 
+    /// <summary>Null if this change has created the object, and at the start.</summary>
+    public ObjectState? Previous { get; set; }
+
+    /// <summary>Whether more than its status has changed.</summary>
+    public bool IsDifferent => Facts?.Fingerprint != Previous?.Facts!.Fingerprint;
+
+    /// <summary>Null unless this change is an apply.</summary>
+    public Applier? Applier =>
+        Facts is { IsRestored: false } ? Facts.Appliers.Except(Previous?.Facts!.Appliers ?? []).FirstOrDefault() : null;
+
     /// <summary>Where its value is.</summary>
     public (ObjectVersion Version, ValueSpool.Place Place) Value { get; set; }
 
@@ -61,6 +71,8 @@ internal sealed record StateFacts(UInt128 Fingerprint, Keeper Keeper, IReadOnlyL
     public IReadOnlyList<string> Owners { get; init; } = [];
 
     public HelmRecord? Record { get; init; }
+
+    public IReadOnlyList<Applier> Appliers { get; init; } = [];
 
     /// <summary>The Helm release that it belongs to or records.</summary>
     public string? Release { get; init; }
@@ -95,6 +107,7 @@ internal sealed record StateFacts(UInt128 Fingerprint, Keeper Keeper, IReadOnlyL
                     .OfType<string>(),
             ],
             Record = HelmRecord.Of(outline),
+            Appliers = keeper == Keeper.User && value.Object is not null ? Applier.In(bytes) : [],
             Release = HelmRecord.Of(outline)?.Release ?? HelmRecord.ReleaseOf(outline),
             IsRestored = bytes.IndexOf(s_manager) >= 0,
         };

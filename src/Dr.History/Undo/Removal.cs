@@ -38,7 +38,10 @@ internal sealed class Removal(ObjectState born, ObjectState last, ObjectState st
     public List<Removal> Consequences { get; } = [];
 
     /// <summary>An upgrade or a rollback of its Helm release has deleted it.</summary>
-    public bool IsOfDeployment { get; set; }
+    public bool IsOfDeployment => Deployment is not null;
+
+    /// <summary>The first state of the record of that revision.</summary>
+    public ObjectState? Deployment { get; set; }
 
     /// <summary>It is the mark with which <c>helm uninstall</c> begins.</summary>
     public bool IsUninstall => start.Facts?.Record is { IsRemoval: true };

@@ -37,6 +37,11 @@ internal sealed class ResolvedList(ObjectChoice choice, StateDecoder decoder, Ob
             }
         }
 
+        foreach (var effect in choice.SideEffects.Values.OrderBy(effect => effect.Change.Order))
+        {
+            Lose(effect.Change, effect.Kind, effect.Describe(names.Of(effect.Change.Name)));
+        }
+
         var locked = _locks.Count == 0 ? null : EncryptionFile.Lacking(_locks);
         return new(_objects)
         {

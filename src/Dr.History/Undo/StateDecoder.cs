@@ -51,6 +51,30 @@ internal sealed class StateDecoder(TimelineReader reader, PointSandbox sandbox, 
         return locked.Count > 0;
     }
 
+    /// <summary>Decodes the encrypted changes around some times, whose facts say which command has made them.</summary>
+    public async Task UnlockChangesAsync(
+        Timeline timeline,
+        IReadOnlyList<DateTimeOffset> times,
+        CancellationToken cancellationToken
+    )
+    {
+        List<ObjectState> locked =
+        [
+            .. timeline
+                .UserChanges.Where(change =>
+                    change.Facts!.Lock is not null
+                    && times.Any(time => (time - change.Time).Duration() <= MistakeSearch.Recent)
+                )
+                .SelectMany(change => new[] { change.Previous ?? change, change, timeline.Of(change.Key)[^1] })
+                .Where(state => state.Facts?.Lock is not null)
+                .Distinct(),
+        ];
+        if (locked.Count > 0)
+        {
+            await DecodeAsync(timeline, locked, cancellationToken);
+        }
+    }
+
     /// <summary>An encrypted state gets its facts.</summary>
     public async Task DecodeAsync(
         Timeline timeline,

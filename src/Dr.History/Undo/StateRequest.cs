@@ -1,3 +1,4 @@
+using Dr.Modules.Restores;
 using Dr.Segments;
 
 namespace Dr.History.Undo;
@@ -7,4 +8,17 @@ namespace Dr.History.Undo;
 public sealed record StateRequest(string? From = null, RestoreMoment? Moment = null, bool BeforeDeletion = false)
 {
     public bool IsNamed => From is not null || Moment is not null;
+
+    /// <summary>The options that name the same state later too; null if it is not named.</summary>
+    public string? OptionsFor(RestoreSource.FromPoint source)
+    {
+        var point = From is null ? null : $"--from {source.Point.Id}";
+        var moment = Moment switch
+        {
+            null => null,
+            { Offset: { } revision, Source: null } => $"--at-revision {revision}",
+            _ => $"--at {RestoreMoment.Text(Moment.Time ?? source.At ?? source.Point.StartedAt)}",
+        };
+        return IsNamed ? $"{point} {moment}".Trim() : null;
+    }
 }

@@ -24,6 +24,9 @@ public sealed record TargetedRequest(ItemRequest Options, StateRequest State)
     /// <inheritdoc cref="ObjectsInventory.Resolved"/>
     public ResolvedObjects? Resolved { get; init; }
 
+    /// <inheritdoc cref="ObjectsInventory.NamedState"/>
+    public string? NamedState { get; init; }
+
     /// <summary>The parts that a point should hold.</summary>
     public IReadOnlyList<string> Parts =>
         [
@@ -59,7 +62,13 @@ public sealed record TargetedRequest(ItemRequest Options, StateRequest State)
 
         return inventory with
         {
-            Objects = inventory.Objects is { } objects ? objects with { Resolved = Resolved } : null,
+            Objects = inventory.Objects is { } objects
+                ? objects with
+                {
+                    Resolved = Resolved,
+                    NamedState = NamedState,
+                }
+                : null,
         };
     }
 

@@ -50,6 +50,15 @@ internal sealed class Timeline
 
     public IEnumerable<string> Keys => _byKey.Keys;
 
+    /// <summary>The stored changes that have created or changed an object that a user keeps.</summary>
+    public IEnumerable<ObjectState> UserChanges => _ofUsers.Where(change => change.Facts!.Keeper == Keeper.User);
+
+    /// <summary>The first state of each record of Helm. After a rollback, Helm uses their names again.</summary>
+    public IEnumerable<ObjectState> Records =>
+        _byKey
+            .Values.SelectMany(states => states)
+            .Where(state => state.Facts?.Record is not null && state.Previous is null);
+
     public IReadOnlyList<ObjectState> Of(string key) => _byKey[key];
 
     /// <summary>The order of the first change after a revision.</summary>
@@ -99,6 +108,7 @@ internal sealed class Timeline
         foreach (var (before, state) in states.Prepend(null).Zip(states))
         {
             born = before?.Facts is null ? state : born;
+            state.Previous = before?.Facts is null ? null : before;
             if (before is { IsAlive: true, Facts.Keeper: not Keeper.Cluster } && !state.IsAlive)
             {
                 removals.Add(new(born, before, state));
@@ -128,10 +138,7 @@ internal sealed class Timeline
             pair => pair.role,
             pair => pair.removal
         );
-        var records = _byKey
-            .Values.Select(states => states[0])
-            .Where(state => state.Facts?.Record is not null)
-            .ToLookup(state => state.Facts!.Release, state => state.Key);
+        var records = Records.ToLookup(state => state.Facts!.Release);
         foreach (var removal in Removals)
         {
             var facts = removal.Facts;
@@ -147,10 +154,12 @@ internal sealed class Timeline
                 .Where(cause => cause.Order <= removal.Order && cause.Root != removal)
                 .MinBy(cause => cause.Order);
             removal.Cause?.Consequences.Add(removal);
-            removal.IsOfDeployment =
-                removal is { Cause: null, IsCompared: false, Facts.Record: null }
-                && records[facts.Release]
-                    .Any(key => Before(key, removal.Order)?.Facts!.Record is { IsDeploying: true });
+            if (removal is { Cause: null, IsCompared: false, Facts.Record: null })
+            {
+                removal.Deployment = records[facts.Release]
+                    .Where(record => Before(record.Key, removal.Order)?.Facts!.Record is { IsDeploying: true })
+                    .LastOrDefault(record => record.Order < removal.Order);
+            }
         }
     }
 

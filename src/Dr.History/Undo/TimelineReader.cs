@@ -9,7 +9,8 @@ namespace Dr.History.Undo;
 
 /// <summary>
 /// Reads the states of objects from etcd's snapshots and changes, back in time. It keeps the namespaces of the requested items,
-/// cluster-scoped objects, and the roles that may grant rights to their accounts. The values go to a temporary file.
+/// the objects of their Helm releases, cluster-scoped objects, and the roles that may grant rights to their accounts.
+/// The values go to a temporary file.
 /// </summary>
 internal sealed class TimelineReader(
     IReadOnlyList<ObjectSelection> items,
@@ -19,6 +20,7 @@ internal sealed class TimelineReader(
 {
     private readonly ObjectKeys _keys = new(types);
     private readonly ValueSpool _values = new(scratch);
+    private readonly SkippedChanges _skipped = new();
     private HashSet<string>? _spaces = items.All(item => item.Namespaces is not null)
         ? [.. items.SelectMany(item => item.Namespaces!)]
         : null;
@@ -55,13 +57,13 @@ internal sealed class TimelineReader(
         var changes = new List<ObjectState>();
         if (interval.Replay is { } replay)
         {
-            await foreach (
-                var change in KeyHistory
-                    .ReadChangesAsync(replay, cancellationToken)
-                    .Where(change => IsWanted(change.Key))
-            )
+            await foreach (var change in KeyHistory.ReadChangesAsync(replay, cancellationToken))
             {
-                changes.AddRange(Apply(current, change, interval) is { } state ? [state] : []);
+                NoteIfOutside(change);
+                if (current.ContainsKey(change.Key) || IsWanted(change.Key, change.Value.Span))
+                {
+                    changes.AddRange(Apply(current, change, interval) is { } state ? [state] : []);
+                }
             }
 
             var late = replay.ReadLate.ToList();
@@ -93,10 +95,22 @@ internal sealed class TimelineReader(
             return [];
         }
 
-        List<HistoryInterval> intervals = [.. Enumerable.Reverse(Intervals)];
         _spaces = null;
-        Clear();
-        return intervals;
+        return Restart();
+    }
+
+    /// <summary>Starts over, with the further namespaces that the commands at these times may have reached.</summary>
+    /// <returns>The intervals to read again, newest first; none if there are no such namespaces.</returns>
+    public List<HistoryInterval> WidenAround(IEnumerable<DateTimeOffset> times)
+    {
+        var reached = _skipped.SpacesAround(times);
+        if (_spaces is null || _spaces.IsSupersetOf(reached))
+        {
+            return [];
+        }
+
+        _spaces.UnionWith(reached);
+        return Restart();
     }
 
     public void Clear()
@@ -130,8 +144,31 @@ internal sealed class TimelineReader(
         ];
     }
 
-    // Most keys are ruled out by this, without reading their values.
-    private bool IsWanted(string key) =>
+    private List<HistoryInterval> Restart()
+    {
+        List<HistoryInterval> intervals = [.. Enumerable.Reverse(Intervals)];
+        Clear();
+        return intervals;
+    }
+
+    private void NoteIfOutside(KeyChange change)
+    {
+        var path = change.Key.StartsWith(_prefix, StringComparison.Ordinal)
+            ? change.Key[_prefix.Length..].Split('/')
+            : [];
+        if (ObjectKeys.SpaceOf(path) is { } space && _spaces?.Contains(space) == false)
+        {
+            _skipped.Note(path, change.Value.Span, change.Time);
+        }
+    }
+
+    private static string? SpaceOfRelease(ReadOnlySpan<byte> value) =>
+        value.IndexOf("meta.helm.sh/release-namespace"u8) < 0
+            ? null
+            : StoredValue.Of(value).Outline?.Annotation("meta.helm.sh/release-namespace");
+
+    // Most keys are ruled out by this, without decoding their values.
+    private bool IsWanted(string key, ReadOnlySpan<byte> value) =>
         key.StartsWith(_prefix, StringComparison.Ordinal)
         && key[_prefix.Length..].Split('/') is not ["events" or "minions", ..] and var path
         && (
@@ -139,6 +176,7 @@ internal sealed class TimelineReader(
             || ObjectKeys.SpaceOf(path) is not { } space
             || _spaces.Contains(space)
             || path[0] is "rolebindings" or "roles"
+            || _spaces.Contains(SpaceOfRelease(value) ?? "")
         );
 
     private async Task<List<ObjectState>> ReadPointAsync(
@@ -162,7 +200,7 @@ internal sealed class TimelineReader(
                     _found = key[..^StoredObjects.KubeSystem.Length];
                 }
 
-                if (IsWanted(key) && Read(key, bytes) is var (name, facts) && facts.Keeper != Keeper.Cluster)
+                if (IsWanted(key, bytes) && Read(key, bytes) is var (name, facts) && facts.Keeper != Keeper.Cluster)
                 {
                     states.Add(
                         new(name, key, facts, point.Point.StartedAt)

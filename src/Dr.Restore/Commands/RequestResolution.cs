@@ -39,6 +39,7 @@ internal sealed class RequestResolution(
         var resolved = request with
         {
             Resolved = objects is null ? null : await objects.ResolveAsync(source, cancellationToken),
+            NamedState = request.Rollback is null ? request.State.OptionsFor(source) : null,
         };
         // Claims that went with the selection need a point with their files.
         source = resolved.Parts.SequenceEqual(request.Parts)

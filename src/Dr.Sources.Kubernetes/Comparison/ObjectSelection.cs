@@ -38,6 +38,9 @@ public sealed class ObjectSelection
     public bool IsByName =>
         _entries.Count > 0 && _entries.All(entry => entry.Terms is [{ Name: not null } or { Namespace: not null }]);
 
+    /// <summary>Whether each entry names one object, and no namespace with its contents.</summary>
+    public bool IsOfSingleObjects => _entries.Count > 0 && _entries.All(entry => entry.Terms is [{ Name: not null }]);
+
     /// <exception cref="FormatException">The entry is invalid. The message is for the user.</exception>
     public static string Check(string entry)
     {

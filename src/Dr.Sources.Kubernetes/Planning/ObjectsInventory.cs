@@ -33,6 +33,9 @@ public sealed record ObjectsInventory
     /// <summary>Set by <c>restore</c> if it reads etcd's data. It then takes the place of the selection and of the export.</summary>
     public ResolvedObjects? Resolved { get; init; }
 
+    /// <summary>Set by <c>restore</c> if the user has named the state: its option, such as <c>--from POINT</c>.</summary>
+    public string? NamedState { get; init; }
+
     /// <summary>Set by the plan, for each entry of <see cref="NamespaceMapping"/>.</summary>
     public IReadOnlyList<ClonedNamespace>? Clones { get; init; }
 

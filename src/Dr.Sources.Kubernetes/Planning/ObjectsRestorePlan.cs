@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Recovery;
 
 namespace Dr.Sources.Kubernetes.Planning;
 
@@ -31,6 +32,9 @@ public sealed record SelectionPlan(int Objects)
 
     /// <summary>The missing objects that are restored although the selection does not cover them.</summary>
     public IReadOnlyList<string> Added { get; init; } = [];
+
+    /// <summary>A row for each selected object of the target that the named state does not have.</summary>
+    public IReadOnlyList<RestoreItem>? Later { get; init; }
 
     /// <summary>Whether a resolved request also takes objects of aggregated APIs from the export.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

@@ -70,4 +70,10 @@ public enum LossKind
 
     /// <summary>It is selected, and cannot be decoded.</summary>
     Unreadable,
+
+    /// <summary>The mistake has created or changed it, and it stays so.</summary>
+    Changed,
+
+    /// <summary>It was created or changed at about the same time, perhaps by another command.</summary>
+    Concurrent,
 }

@@ -39,8 +39,17 @@ internal sealed class LiveContents(ApiClient client, TypeMatch types)
 
     /// <summary>The objects in a namespace, without the cluster's own and the routine ones.</summary>
     public Task<List<ServedObject>> InAsync(string space, CancellationToken cancellationToken) =>
+        InAsync(space, _ => true, cancellationToken);
+
+    /// <summary>The same for some types.</summary>
+    /// <param name="space">Null for the whole cluster.</param>
+    public Task<List<ServedObject>> InAsync(
+        string? space,
+        Func<ResourceType, bool> isWanted,
+        CancellationToken cancellationToken
+    ) =>
         ReadAsync(
-            types.Stored.Where(type => type.IsNamespaced),
+            types.Stored.Where(type => (type.IsNamespaced || space is null) && isWanted(type)),
             async (type, stop) => await new ObjectList(client, type, space).SelectAsync(content => content, stop),
             cancellationToken
         );

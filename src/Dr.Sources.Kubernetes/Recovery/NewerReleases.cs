@@ -7,7 +7,8 @@ using Dr.Sources.Kubernetes.Model;
 namespace Dr.Sources.Kubernetes.Recovery;
 
 /// <summary>Finds Helm releases that have a later revision in the target than the restored one. A restore deletes nothing, so that stays current.</summary>
-internal sealed class NewerReleases(ApiClient client)
+/// <param name="namedState">The option that names the restored state; null if Dr has chosen it.</param>
+internal sealed class NewerReleases(ApiClient client, string? namedState)
 {
     public async Task<List<Finding>> FindAsync(DecodedObjects decoded, CancellationToken cancellationToken)
     {
@@ -42,12 +43,14 @@ internal sealed class NewerReleases(ApiClient client)
     private static int RevisionOf(JsonObject record) =>
         int.TryParse(record.Label("version"), CultureInfo.InvariantCulture, out var revision) ? revision : 0;
 
-    private static Finding Newer(string space, string name, int restored, int newest) =>
+    private Finding Newer(string space, string name, int restored, int newest) =>
         new(
             Severity.Warning,
             Codes.Objects.NewerRelease,
             $"release {space}/{name}",
             $"Helm keeps using its revision {newest}, which is newer than the restored revision {restored}",
-            $"to make the restored one current, run `helm rollback {name} {restored} -n {space}`"
+            namedState is null
+                ? $"to make the restored one current, run `helm rollback {name} {restored} -n {space}`"
+                : $"to set the release back with its data, run `dr-restore rollback release/{name} -n {space} {namedState}`"
         );
 }

@@ -46,7 +46,8 @@ internal static class ObjectItems
                 }
             )
                 ?? [],
-            .. inventory.Resolved is { } resolved ? Resolved(plan, resolved, source) : [],
+            .. Remaining(plan),
+            .. inventory.Resolved is null ? [] : Aggregated(plan, source),
         ];
     }
 
@@ -68,25 +69,28 @@ internal static class ObjectItems
         return RecordedObjects.GapsOf(source, inventory.Resolved is not null).Select(gap => NotRestored(gap, reason));
     }
 
-    private static IEnumerable<RestoreItem> Resolved(RestorePlan plan, ResolvedObjects resolved, RestoreSource source)
+    /// <summary>The differences from the restored state that the run leaves.</summary>
+    private static IEnumerable<RestoreItem> Remaining(RestorePlan plan)
     {
-        foreach (var losses in resolved.Losses.GroupBy(loss => loss.Kind == LossKind.Unwanted))
-        {
-            Func<string, string, RestoreItem> row = losses.Key
-                ? (name, reason) => RestoreItem.Kept(Part, name, reason)
-                : NotRestored;
-            var shown = losses.Key ? FindingList.MaxPerCode : int.MaxValue;
-            foreach (var loss in losses.Take(shown))
-            {
-                yield return row(loss.Name, loss.Reason);
-            }
+        var losses = (plan.Inventory.RequiredObjects.Resolved?.Losses ?? []).Select(loss =>
+            loss.Kind is LossKind.Unwanted or LossKind.Concurrent
+                ? RestoreItem.Kept(Part, loss.Name, loss.Reason)
+                : NotRestored(loss.Name, loss.Reason)
+        );
+        var rows = (plan.RequiredObjects.Selection?.Later ?? [])
+            .UnionBy(losses, row => row.Name)
+            .ToLookup(row => row.IsKept);
+        var shown = rows[false].Concat(rows[true].Take(FindingList.MaxPerCode));
+        var rest = rows[true].Count() - FindingList.MaxPerCode;
+        return rest > 0
+            ? shown.Append(
+                RestoreItem.Kept(Part, $"{rest} more", "they stay as they are too; `dr-restore history` lists them")
+            )
+            : shown;
+    }
 
-            if (losses.Skip(shown).Count() is > 0 and var rest)
-            {
-                yield return row($"{rest} more", "they stay deleted too; `dr-restore history` lists them");
-            }
-        }
-
+    private static IEnumerable<RestoreItem> Aggregated(RestorePlan plan, RestoreSource source)
+    {
         if (plan.RequiredObjects.Selection!.HasExported && source.Origin.At is not null)
         {
             yield return new RestoreItem(Part, "aggregated APIs").AtBest(

@@ -15,7 +15,7 @@ namespace Dr.Sources.Kubernetes.Recovery;
 internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, RestoreSetup setup)
 {
     private readonly List<Finding> _notices = [];
-    private readonly TargetSurvey _target = new(client, source);
+    private readonly TargetSurvey _target = new(client, source, setup.Clock);
 
     // Never shortened, because each has the command for one workload.
     private List<Finding> _ofClones = [];

@@ -4,6 +4,7 @@ using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Restores;
+using Dr.Recovery;
 using Dr.Sources.Kubernetes.Capture;
 using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Planning;
@@ -12,7 +13,7 @@ using Dr.Sources.Kubernetes.Selection;
 namespace Dr.Sources.Kubernetes.Recovery;
 
 /// <summary>Finds out for a plan which objects the target has. Reads each once, and changes nothing.</summary>
-internal sealed class TargetSurvey(ApiClient client, RestoreSource source)
+internal sealed class TargetSurvey(ApiClient client, RestoreSource source, TimeProvider clock)
 {
     private const int AtOnce = 16;
 
@@ -28,7 +29,7 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source)
                 || uid == await KubeSystem.ReadUidAsync(client, cancellationToken)
         );
 
-    /// <summary>Removes from a resolved request the losses that exist again, and the cluster-scoped objects that no missing object needs.</summary>
+    /// <summary>Removes from a resolved request the losses that no longer apply, and the cluster-scoped objects that no missing object needs.</summary>
     public async Task<ObjectsInventory> WithoutPresentAsync(
         ObjectsInventory inventory,
         CancellationToken cancellationToken
@@ -69,8 +70,7 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source)
             || (
                 isSameCluster
                 && !(loss.Kind == LossKind.Missing && restored.Contains(loss.Version.Key))
-                && Found(loss.Version.ToName()) is var found
-                && (found is null || Terminations.IsTerminating(found))
+                && StillApplies(loss)
             )
         );
         return inventory with { Resolved = resolved with { Objects = kept, Losses = [.. losses] } };
@@ -106,7 +106,9 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source)
 
         if (decoded is not null && inventory.NamespaceMapping is null)
         {
-            Findings.AddRange(await new NewerReleases(client).FindAsync(decoded, cancellationToken));
+            Findings.AddRange(
+                await new NewerReleases(client, inventory.NamedState).FindAsync(decoded, cancellationToken)
+            );
         }
 
         var definitions = names
@@ -123,6 +125,7 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source)
         return selection with
         {
             Missing = missing,
+            Later = await FindLaterAsync(inventory, names, selection, cancellationToken),
             Added =
             [
                 .. spaces.Where(name => Found(name) is null).Select(name => $"{name}"),
@@ -154,6 +157,37 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source)
         }
 
         Findings.AddRange(await Terminations.CheckUsedClaimsAsync(client, existing, cancellationToken));
+    }
+
+    private bool StillApplies(LostObject loss)
+    {
+        var exists = Found(loss.Version.ToName()) is { } found && !Terminations.IsTerminating(found);
+        return loss.Kind is LossKind.Changed or LossKind.Concurrent ? exists : !exists;
+    }
+
+    /// <returns>Null unless a named state is restored over its original.</returns>
+    private async Task<List<RestoreItem>?> FindLaterAsync(
+        ObjectsInventory inventory,
+        List<ObjectName> names,
+        SelectionPlan selection,
+        CancellationToken cancellationToken
+    )
+    {
+        var (types, isSameCluster) = await ReadAsync(cancellationToken);
+        if (!isSameCluster || inventory is not { NamedState: not null, NamespaceMapping: null })
+        {
+            return null;
+        }
+
+        var later = new LaterObjects(new(client, types), inventory, source, clock);
+        var rows = await later.FindAsync(
+            names,
+            new([.. types.Stored]),
+            withSecrets: selection.SecretsObstacle is null,
+            cancellationToken
+        );
+        Findings.AddRange(later.Findings);
+        return rows;
     }
 
     private static string DefinitionOf(ResourceType type) => $"{CustomTypes.Definitions} {type.Name}";

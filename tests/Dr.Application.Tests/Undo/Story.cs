@@ -17,6 +17,8 @@ internal sealed class Story(params string[] items)
 
     public bool IsLate { get; set; }
 
+    public string Manager { get; set; } = "kubectl";
+
     /// <summary>The order of the next change.</summary>
     public int Next => _changes.Count + 1;
 
@@ -76,6 +78,27 @@ internal sealed class Story(params string[] items)
                 metadata["managedFields"] = new JsonArray(new JsonObject { ["manager"] = ApiWrite.FieldManager })
         );
 
+    /// <summary>Creates or changes objects with a server-side apply.</summary>
+    public Story Apply(params string[] names)
+    {
+        void Mark(JsonObject metadata)
+        {
+            metadata["edited"] = Next;
+            metadata["managedFields"] = new JsonArray(
+                new JsonObject
+                {
+                    ["manager"] = Manager,
+                    ["operation"] = "Apply",
+                    ["time"] = $"{Next}",
+                }
+            );
+        }
+
+        return Array.ConvertAll(names, name => _live.ContainsKey(name) ? Change(name, Mark) : Create(name, Mark))[0];
+    }
+
+    public Story Revert(string name) => Change(name, metadata => metadata.Remove("edited"));
+
     public Story Edit(string name) => Change(name, metadata => metadata["edited"] = Next);
 
     public Story Orphan(string name) => Change(name, metadata => metadata.Remove("ownerReferences"));
@@ -97,26 +120,27 @@ internal sealed class Story(params string[] items)
         new MistakeSearch(new([], _changes), item, _items[item], isWhole).Find();
 
     /// <summary>Undoes the mistake of each item.</summary>
-    public ObjectChoice Undo(bool isWhole = true)
+    public ObjectChoice Undo(bool isWhole = true, bool overwrites = false)
     {
         var timeline = new Timeline([], _changes);
         var choice = new ObjectChoice(timeline);
         foreach (var (item, selection) in _items.Index())
         {
-            choice.AddMistake(
-                item,
-                new MistakeSearch(timeline, item, selection, isWhole).Find()!,
-                withSurvivors: false
-            );
+            var mistake = new MistakeSearch(timeline, item, selection, isWhole).Find()!;
+            choice.AddMistake(item, mistake, withSurvivors: overwrites);
+            new SideEffectSearch(timeline, Incident.Of(mistake), choice).AddAll();
         }
 
         return choice;
     }
 
-    public ObjectChoice StateBefore(int order)
+    public ObjectChoice StateBefore(int order, bool overwrites = false)
     {
-        var choice = new ObjectChoice(new([], _changes));
-        choice.AddState(0, order, _changes[order - 1].Time);
+        var timeline = new Timeline([], _changes);
+        var choice = new ObjectChoice(timeline);
+        var time = _changes[order - 1].Time;
+        choice.AddState(0, order, time);
+        new SideEffectSearch(timeline, Incident.Since(timeline, 0, order, time, overwrites), choice).AddAll();
         return choice;
     }
 
