@@ -141,11 +141,13 @@ internal sealed class GroupAttempt(NodeCopies nodes, IReadOnlyList<WantedVolume>
     {
         var name = wanted.Volume.Name;
         var excluded = _copies.SelectMany(copy => copy.Excluded).Where(entry => entry.Volume == name);
-        var owned = _copies.SelectMany(copy => copy.Owned).Where(entry => entry.Volume == name);
+        var copies = _copies.ToList();
+        var owned = copies.SelectMany(copy => copy.Owned).Where(entry => entry.Volume == name);
         return wanted with
         {
             Node = _copies.Find(copy => copy.Server.Volumes.Contains(name))?.Server.Process.NodeName ?? wanted.Node,
             Owned = [.. owned.Select(entry => entry.Prefix)],
+            IsForeign = path => copies.Exists(copy => copy.IsForeign(name, path)),
             Excluded = [.. excluded.Select(entry => entry.Pattern)],
         };
     }

@@ -148,6 +148,18 @@ internal static class VolumeConsistency
             return Problem(result, "its files are not of one moment", result.MomentFailure);
         }
 
+        if (!result.HasHook && result.Scan.Changed?.Any(result.Wanted.IsForeign) == true)
+        {
+            return Problem(
+                result,
+                "its files are not of one moment",
+                new SourceUnavailableException(
+                    "another program writes into the data directory of its database",
+                    "move those files beside that directory"
+                )
+            );
+        }
+
         return result.MomentFailure is not null && (result.Wanted.SharesMoment || result.FileCopies.Count > 0)
             ? Problem(
                 result,

@@ -29,6 +29,9 @@ internal sealed record WantedVolume(ClusterVolume Volume, string? Node, VolumeSn
     /// <summary>Prefixes of the paths that a server's own copy covers.</summary>
     public IReadOnlyList<string> Owned { get; init; } = [];
 
+    /// <summary>Whether a file below <see cref="Owned"/> belongs to another program than the server.</summary>
+    public Func<string, bool> IsForeign { get; init; } = _ => false;
+
     public bool CopiesDatabases => Hook is null && !IgnoresDatabases;
 
     /// <summary>Patterns of restic, relative to the volume, for the files that a database's own copy replaces.</summary>

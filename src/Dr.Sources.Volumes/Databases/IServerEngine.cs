@@ -89,6 +89,9 @@ internal interface IServerCopy : IAsyncDisposable
     /// <summary>Prefixes of the paths whose consistency this copy provides. All other files are those of the namespace's moment.</summary>
     IEnumerable<(string Volume, string Prefix)> Owned => Server.Parts.Values.Select(place => place.Prefix(""));
 
+    /// <summary>Whether a file below <see cref="Owned"/> belongs to another program. Nothing copies it at one moment.</summary>
+    bool IsForeign(string volume, string path) => false;
+
     /// <summary>Replicas take each step first, so that none ends after its primary.</summary>
     bool IsReplica => false;
 

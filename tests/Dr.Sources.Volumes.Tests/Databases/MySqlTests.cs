@@ -43,6 +43,19 @@ public sealed class MySqlTests(SharedApiServer servers) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Uploads_into_the_data_directory_are_a_warning()
+    {
+        await using var server = await StartMariaDbAsync(_lab);
+        await server.SpawnAsync(
+            "mkdir /srv/data/db/uploads; for n in $(seq 9999); do touch /srv/data/db/uploads/$n; sleep 0.1; done"
+        );
+
+        var backup = await _lab.RunAsync(3, "dr-service backup production --json");
+
+        Assert.Contains("move those files beside", $"{backup.Json}", StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task If_the_temporary_directory_is_memory_the_backup_is_written_beside_the_data()
     {
         await using var server = await StartMariaDbAsync(_lab, "--tmpfs=/tmp");

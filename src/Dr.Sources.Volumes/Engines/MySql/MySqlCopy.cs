@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
 using Dr.Modules.Nodes;
@@ -13,7 +14,7 @@ namespace Dr.Sources.Volumes.Engines.MySql;
 /// into a temporary directory in the container, because only that tool follows the redo log, and rereads torn pages.
 /// </summary>
 /// <param name="answer">What the script printed.</param>
-internal sealed class MySqlCopy(MySqlLogin login, StoredPart part, string folder, IReadOnlyList<string> answer)
+internal sealed partial class MySqlCopy(MySqlLogin login, StoredPart part, string folder, IReadOnlyList<string> answer)
     : IServerCopy
 {
     public const string LogNumber = ".[0-9][0-9][0-9][0-9][0-9][0-9]";
@@ -104,6 +105,14 @@ internal sealed class MySqlCopy(MySqlLogin login, StoredPart part, string folder
         return await CopyAsync(login, node, places[^1], cancellationToken);
     }
 
+    public bool IsForeign(string volume, string path)
+    {
+        var (name, prefix) = Server.Data.Prefix("");
+        return volume == name
+            && path.StartsWith(prefix, StringComparison.Ordinal)
+            && !ServerFile().IsMatch(path[prefix.Length..]);
+    }
+
     // After a failover, the order of the copies is wrong.
     public async Task StopAsync(CancellationToken cancellationToken)
     {
@@ -149,6 +158,16 @@ internal sealed class MySqlCopy(MySqlLogin login, StoredPart part, string folder
     }
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    // A name at the top without an extension is a schema, or a file of InnoDB.
+    [GeneratedRegex(
+        """
+            ^[^./]*$ | (^|/)[.\#] | (^|/)(ib_|ibdata|ibtmp|undo|aria_log)[^/]*$
+            | \.(\d+|ib[dz]|ibu|isl|frm|par|opt|sdi|cf[gp]|TR[GN]|TMD|TMM|M[AY][DI]|MRG|CS[VMN]|AR[ZM]|log|err|index|idx|info|state|dat|cache|cnf|pid|sock|lock|tmp|incomplete)~?$
+            """,
+        RegexOptions.IgnorePatternWhitespace
+    )]
+    private static partial Regex ServerFile();
 
     // The logs may have a directory or a volume of their own.
     private IEnumerable<(string Volume, string Pattern)> Named(string name, params IEnumerable<string> suffixes) =>
