@@ -1,4 +1,7 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.EndToEnd.Tests.Kit.Runbooks;
+using Dr.LiveCluster.Workloads;
+using Dr.Segments;
 using Dr.Testing;
 
 namespace Dr.EndToEnd.Tests;
@@ -17,7 +20,7 @@ public sealed class RollbackObjectTests : RollbackCluster
         );
         await Stage.BackUpAsync(Cancellation);
         await KubectlAsync("-n shop delete sts/db cm/obsolete secret/login service/web");
-        await KubectlAsync("""-n shop patch sa/default -p {"imagePullSecrets":[{"name":"staging"}]}""");
+        await KubectlAsync("""-n shop patch sa/default -p {"imagePullSecrets":[{"name":"login"}]}""");
         await ApplyAsync(
             Workload("Deployment", "web", "new", "replicas: 1"),
             Workload("StatefulSet", "db", "new", "serviceName: two"),
@@ -28,7 +31,6 @@ public sealed class RollbackObjectTests : RollbackCluster
 
         var rollback = (await RunAsync(RollBack)).AssertExitCode(0);
 
-        TestContext.Current.TestOutputHelper!.WriteLine(rollback.Output);
         await AssertImagesAsync("old old old");
         Assert.Equal("obsolete= settings=red", await SettingsAsync("shop"));
         Assert.Equal("old", await PasswordAsync("shop"));
@@ -125,6 +127,29 @@ public sealed class RollbackObjectTests : RollbackCluster
         await AssertImagesAsync("old");
         Assert.Contains("shop/paid: NOT RESTORED", rollback.Output, StringComparison.Ordinal);
         Assert.Empty(await FieldAsync("basket/paid", "..deletionTimestamp"));
+    }
+
+    [Fact]
+    public async Task The_runbook_returns_to_a_moment_between_two_upgrades()
+    {
+        using var service = await Objects.FollowAsync(Cancellation);
+        await UpgradeAsync(Workload("Deployment", "web", "first"));
+        await UpgradeAsync(Workload("Deployment", "web", "good"));
+        await Objects.AwaitStoredAsync(Cancellation);
+        Stage.Environment["WHAT"] = "namespace/shop";
+        Stage.Environment["MOMENT"] = RestoreMoment.Text(TimeProvider.System.GetUtcNow());
+        await UpgradeAsync(Workload("Deployment", "web", "bad"), Workload("Deployment", "added", "bad"));
+        await Objects.AwaitStoredAsync(Cancellation);
+
+        await PageRun.FollowPartAsync(
+            "undo-a-change",
+            "Roll back an application",
+            new Workstation(Stage),
+            Cancellation
+        );
+
+        await AssertImagesAsync("good");
+        Assert.Equal("superseded deployed", await FieldAsync("secrets -l owner=helm", "..labels.status"));
     }
 
     private async Task UpgradeAsync(params string[] objects)

@@ -54,12 +54,13 @@ internal sealed class RollbackPlanner(ApiClient client, RestoreSource source, Re
             LaterClaims = [.. claims.Select(claim => new LaterClaim($"{claim.Name.Namespace}/{claim.Name.Name}"))],
             Notices =
             [
-                .. plan.Notices.Where(notice =>
-                    notice.Code != Codes.Objects.NewerRelease && !selection.Untouched.Contains(notice.Subject)
-                ),
+                .. plan.Notices.Where(notice => !IsOfRestore(notice) && !selection.Untouched.Contains(notice.Subject)),
             ],
         };
     }
+
+    private static bool IsOfRestore(Finding notice) =>
+        notice is { Code: Codes.Objects.NewerRelease } or { Code: Codes.Objects.HistoryUnread, IsDegrading: false };
 
     private void RequireStored(Rollback request, ApplicationStates states)
     {

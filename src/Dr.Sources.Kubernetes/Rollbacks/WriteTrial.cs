@@ -95,6 +95,12 @@ internal sealed class WriteTrial(ApiClient client, TypeMatch types, ApplicationS
         return content;
     }
 
+    // A policy or a webhook that denies a change must not be evaded by a deletion.
+    private static bool IsOfValidation(ClusterException refusal) =>
+        refusal.Kind == ClusterErrorKind.Invalid
+        && !refusal.Status!.Mentions("denied request")
+        && !refusal.Status.Mentions("denied the request");
+
     // Deleting any other type may delete data.
     private static bool CanBeRecreated(ServedObject live) =>
         live.Name.Type.IsKubernetes
@@ -147,10 +153,7 @@ internal sealed class WriteTrial(ApiClient client, TypeMatch types, ApplicationS
             Left.Add(UnchangedClaim(live, ObjectComparison.WithServed(name.Type, content, live.Content)));
         }
         catch (ClusterException exception)
-            when (exception.Kind == ClusterErrorKind.Invalid
-                && CanBeRecreated(live)
-                && !IsResolvedByRun(name, exception)
-            )
+            when (IsOfValidation(exception) && CanBeRecreated(live) && !IsResolvedByRun(name, exception))
         {
             return false;
         }

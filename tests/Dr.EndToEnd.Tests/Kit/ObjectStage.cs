@@ -59,6 +59,23 @@ internal sealed class ObjectStage : IAsyncDisposable
         return service;
     }
 
+    /// <summary>Waits until the service has stored the changes up to now.</summary>
+    public async Task AwaitStoredAsync(CancellationToken cancellationToken)
+    {
+        var now = TimeProvider.System.GetUtcNow();
+        using var points = Stage.Points();
+        await Waiting.UntilAsync(
+            "the changes are stored",
+            Waiting.WaitTimeout,
+            async stop =>
+            {
+                var newest = await points.Segments.NewestAsync(await points.Segments.OutlineAsync(null, stop), stop);
+                return newest.Values.Any(segment => segment.Until > now);
+            },
+            cancellationToken
+        );
+    }
+
     /// <summary>Runs a backup that must succeed, and returns the exported objects.</summary>
     public async Task<ObjectExport> ExportAsync(CancellationToken cancellationToken)
     {

@@ -1,0 +1,64 @@
+using Dr.Errors;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Restores;
+using Dr.Recovery;
+using Dr.Sources.Kubernetes.Planning;
+using Dr.Sources.Kubernetes.Rollbacks;
+
+namespace Dr.Sources.Kubernetes.Tests;
+
+public sealed class RollbackRulesTests
+{
+    private static readonly DateTimeOffset s_backup = new(2027, 1, 1, 2, 0, 0, TimeSpan.Zero);
+    private static readonly ObjectName s_web = new(ApiTypes.Deployments, "shop", "web");
+
+    [Theory]
+    [InlineData(-1, true, false)]
+    [InlineData(1, false, false)]
+    [InlineData(1, true, true)]
+    [InlineData(-1, false, true)]
+    public void An_upgrade_must_be_in_both_the_objects_and_the_files_or_in_neither(
+        int hoursAfterBackup,
+        bool isRestored,
+        bool isRefused
+    )
+    {
+        var refusal = Check(
+            new ImageChange($"{s_web}", s_backup.AddHours(hoursAfterBackup), isRestored, "web:1", "web:2")
+        );
+
+        Assert.Equal(isRefused ? typeof(DrException) : null, refusal?.GetType());
+    }
+
+    [Fact]
+    public void An_upgrade_that_was_taken_back_or_of_another_application_is_no_obstacle() =>
+        Assert.Null(
+            Check(
+                new($"{s_web}", s_backup.AddHours(1), true, "web:1", "web:2"),
+                new($"{s_web}", s_backup.AddHours(2), true, "web:2", "web:1"),
+                new("deployments.apps shop/neighbour", s_backup.AddHours(3), true, "other:1", "other:2")
+            )
+        );
+
+    private static Exception? Check(params ImageChange[] changes)
+    {
+        var point = RecoveryPointId.Parse("20270101T020000Z-7f3a9c");
+        var inventory = new Inventory(ClusterName.Parse("production"), [])
+        {
+            Rollback = new("shop"),
+            Objects = new()
+            {
+                Resolved = new([new(ObjectVersion.Of(s_web, "web", point, null), ObjectRole.Selected)])
+                {
+                    ImageChanges = changes,
+                },
+            },
+        };
+        var plan = RestorePlan.Begin(RunId.Parse($"run-{point}"), new(point), inventory, s_backup) with
+        {
+            Claims = [new("shop/data", "shop/data", ClaimBinding.Exists, "disk") { HasFiles = true }],
+            Items = [new("volumes", "shop/data") { Moment = s_backup }],
+        };
+        return Record.Exception(() => RollbackRules.RequireMatchingFiles(plan));
+    }
+}
