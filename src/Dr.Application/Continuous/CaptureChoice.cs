@@ -28,9 +28,12 @@ public sealed class CaptureChoice(ConfiguredPoints points, IReadOnlyList<ISource
             {
                 source = source with
                 {
-                    NewerChanges = new Dictionary<string, DateTimeOffset>(source.NewerChanges)
+                    Request = source.Request with
                     {
-                        [module.Name] = until,
+                        NewerChanges = new Dictionary<string, DateTimeOffset>(source.Request.NewerChanges)
+                        {
+                            [module.Name] = until,
+                        },
                     },
                 };
             }
@@ -76,7 +79,10 @@ public sealed class CaptureChoice(ConfiguredPoints points, IReadOnlyList<ISource
 
             source = (manifest is null ? source : source.With(manifest)) with
             {
-                Moments = new Dictionary<string, SourceMoment>(source.Moments) { [module.Name] = moment },
+                Request = source.Request with
+                {
+                    Moments = new Dictionary<string, SourceMoment>(source.Request.Moments) { [module.Name] = moment },
+                },
             };
         }
 

@@ -74,10 +74,13 @@ public sealed class MomentChoice(
         );
         var result = Source(point, changed.ToDictionary(), at) with
         {
-            Choice = chosen.Note,
-            IsExactMoment = moment.Time is not null,
-            Lacking = [.. new BasePoints(listing, moment).ReplayedLosses(point, replays)],
-            Moments = point.Sources.Intersect(wanted).ToDictionary(source => source, MomentOf),
+            Request = new()
+            {
+                Choice = chosen.Note,
+                IsExactMoment = moment.Time is not null,
+                Lacking = [.. new BasePoints(listing, moment).ReplayedLosses(point, replays)],
+                Moments = point.Sources.Intersect(wanted).ToDictionary(source => source, MomentOf),
+            },
         };
         return await Captures.AddAsync(result, text, moment.Time, needed, cancellationToken);
 
@@ -98,7 +101,7 @@ public sealed class MomentChoice(
         }
     }
 
-    /// <inheritdoc cref="RestoreSource.FromPoint.NewerChanges"/>
+    /// <inheritdoc cref="ResolvedRequest.NewerChanges"/>
     public async Task<Dictionary<string, DateTimeOffset>> FindNewerChangesAsync(
         RecoveryPoint point,
         CancellationToken cancellationToken

@@ -52,7 +52,11 @@ public sealed class DrillRun : IDisposable
     )
     {
         var chosen = await _points.OpenForRestoreAsync(point, needed, cancellationToken);
-        return new(chosen.Point, _points.Opening()) { Catalog = _points.Catalog, Choice = chosen.Note };
+        return new(chosen.Point, _points.Opening())
+        {
+            Catalog = _points.Catalog,
+            Request = new() { Choice = chosen.Note },
+        };
     }
 
     /// <summary>The point that the runbooks restore: the newest proven one, or the newest if none is proven.</summary>

@@ -47,10 +47,11 @@ public static class MomentDecisions
                     : decision
                 : new Decision(
                     $"moment of {module.Name}",
-                    point.Moments.GetValueOrDefault(module.Name) is { ExactItems: not null } captured
+                    point.Request.Moments.GetValueOrDefault(module.Name) is { ExactItems: not null } captured
                         ? $"each has its last backup before the moment; the oldest is from {RestoreMoment.Text(captured.Reached)}"
                         : $"that of point {point.Point.Id}, {RestoreMoment.Text(SourceMoment.ForPoint(module.Name, point.Point).Reached)}",
-                    point.Moments.GetValueOrDefault(module.Name)?.Shortfall ?? "no later changes of it are stored"
+                    point.Request.Moments.GetValueOrDefault(module.Name)?.Shortfall
+                        ?? "no later changes of it are stored"
                 )
             : [];
 }

@@ -13,7 +13,7 @@ internal static class PointFindings
 
     /// <summary>Why a newer point was not chosen. A resume names its point, so the plan must keep this.</summary>
     public static IEnumerable<Finding> OfChoice(RestoreSource source) =>
-        source is RestoreSource.FromPoint { Choice: { } note } chosen
+        source is RestoreSource.FromPoint { Request.Choice: { } note } chosen
             ? [new(Severity.Notice, Codes.Point.PassedOver, $"{chosen.Point.Id}", note)]
             : [];
 

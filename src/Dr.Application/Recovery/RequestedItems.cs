@@ -31,7 +31,7 @@ internal static class RequestedItems
         items =
         [
             .. items.Select(item => AtMoment(item, point)),
-            .. point.Lacking.Where(lacking => items.Exists(item => item.Part == lacking.Part)),
+            .. point.Request.Lacking.Where(lacking => items.Exists(item => item.Part == lacking.Part)),
             .. requested
                 .Except(catalog.HeldBy(point))
                 .Where(part => catalog[part].IsStored)
@@ -49,7 +49,7 @@ internal static class RequestedItems
                 .. parts.SelectMany(pair => DoubtsOf(pair.Source)),
                 .. NewerChanges(plan, point),
                 .. PointFindings.OfChoice(point),
-                .. point.NewerCopies,
+                .. point.Request.NewerCopies,
             ],
         };
     }
@@ -64,7 +64,7 @@ internal static class RequestedItems
 
     private static RestoreItem AtMoment(RestoreItem item, RestoreSource.FromPoint source)
     {
-        if (item.Moment is not null && source.Moments.TryGetValue(item.Part, out var moment))
+        if (item.Moment is not null && source.Request.Moments.TryGetValue(item.Part, out var moment))
         {
             item =
                 item.State == ItemState.Older || moment.ExactItems is not null
@@ -78,7 +78,10 @@ internal static class RequestedItems
                     ? item
                     : item.AtBest(ItemState.Older, moment.Shortfall);
         }
-        if (item.Moment is not null && source.NewerCopies.FirstOrDefault(finding => finding.IsDegrading) is { } newer)
+        if (
+            item.Moment is not null
+            && source.Request.NewerCopies.FirstOrDefault(finding => finding.IsDegrading) is { } newer
+        )
         {
             item = item.AtBest(ItemState.Older, $"{newer.Message}; {newer.Hint}");
         }
@@ -103,23 +106,24 @@ internal static class RequestedItems
         }
         var data = items.Where(item => item.Moment is not null).Select(item => item.Part).Distinct().ToList();
         if (
-            source.IsExactMoment
+            source.Request.IsExactMoment
             && data.Count > 0
             && data.TrueForAll(part =>
-                !source.Replays.ContainsKey(part) && source.Moments[part] is { Shortfall: not null, ExactItems: null }
+                !source.Replays.ContainsKey(part)
+                && source.Request.Moments[part] is { Shortfall: not null, ExactItems: null }
             )
         )
         {
             throw new DrException(
                 ErrorCode.NoSuchPoint,
-                $"cannot restore {string.Join(" and ", data)} to {RestoreMoment.Text(source.At!.Value)}: {source.Moments[data[0]].Shortfall}",
+                $"cannot restore {string.Join(" and ", data)} to {RestoreMoment.Text(source.At!.Value)}: {source.Request.Moments[data[0]].Shortfall}",
                 $"for the data of {RestoreMoment.Text(source.Point.StartedAt)}, restore the point {source.Point.Id} without --at"
             );
         }
     }
 
     private static IEnumerable<Finding> NewerChanges(RestorePlan plan, RestoreSource.FromPoint source) =>
-        from newer in source.NewerChanges
+        from newer in source.Request.NewerChanges
         where plan.Parts.Contains(newer.Key)
         select new Finding(
             Severity.Notice,

@@ -100,10 +100,8 @@ public sealed class StateChoice(
             // A claim that was created again has captures from after its deletion. A point that is named does not get those.
             if (beforeDeletion && needed.Contains(RestoreParts.Volumes))
             {
-                newest = await NewestAsync($"{newest.Point.Id}", needed, cancellationToken) with
-                {
-                    Choice = newest.Choice,
-                };
+                var named = await NewestAsync($"{newest.Point.Id}", needed, cancellationToken);
+                newest = named with { Request = named.Request with { Choice = newest.Request.Choice } };
             }
 
             return beforeDeletion ? WithShortfall(newest, needed, Unstored) : newest;
@@ -135,10 +133,13 @@ public sealed class StateChoice(
         note(Outdated);
         return before with
         {
-            Moments = before.Moments.ToDictionary(
-                part => part.Key,
-                part => part.Value with { Shortfall = part.Value.Shortfall ?? Outdated }
-            ),
+            Request = before.Request with
+            {
+                Moments = before.Request.Moments.ToDictionary(
+                    part => part.Key,
+                    part => part.Value with { Shortfall = part.Value.Shortfall ?? Outdated }
+                ),
+            },
         };
     }
 
@@ -183,12 +184,19 @@ public sealed class StateChoice(
         RestoreSource.FromPoint source,
         IReadOnlyList<string> needed,
         string? shortfall
-    ) => source with { Moments = needed.ToDictionary(part => part, part => MomentOf(source, part, shortfall)) };
+    ) =>
+        source with
+        {
+            Request = source.Request with
+            {
+                Moments = needed.ToDictionary(part => part, part => MomentOf(source, part, shortfall)),
+            },
+        };
 
     private static SourceMoment MomentOf(RestoreSource.FromPoint source, string part, string? shortfall)
     {
         var ofPoint = SourceMoment.ForPoint(part, source.Point);
-        var chosen = source.Moments.GetValueOrDefault(part);
+        var chosen = source.Request.Moments.GetValueOrDefault(part);
         shortfall ??= source.Replays.ContainsKey(part) ? null : ofPoint.Shortfall;
         if (chosen?.ExactItems is null)
         {
@@ -208,7 +216,10 @@ public sealed class StateChoice(
         if ((await points.Segments.OutlineAsync(null, cancellationToken)).Count == 0)
         {
             var chosen = await points.OpenForRestoreAsync(point, needed, cancellationToken);
-            var source = new RestoreSource.FromPoint(chosen.Point, points.Opening()) { Choice = chosen.Note };
+            var source = new RestoreSource.FromPoint(chosen.Point, points.Opening())
+            {
+                Request = new() { Choice = chosen.Note },
+            };
             return await moments.Captures.AddAsync(source, point, null, needed, cancellationToken);
         }
 

@@ -91,22 +91,7 @@ public abstract record RestoreSource
         public IReadOnlyDictionary<string, ChangeReplay> Replays { get; init; } =
             new Dictionary<string, ChangeReplay>();
 
-        /// <summary>By source: how far it gets towards the requested moment. Empty if none was requested.</summary>
-        public IReadOnlyDictionary<string, SourceMoment> Moments { get; init; } =
-            new Dictionary<string, SourceMoment>();
-
-        /// <summary>A time or a revision was requested, not `now`.</summary>
-        public bool IsExactMoment { get; init; }
-
-        /// <summary>By source: until when changes after the point are stored. Empty if a moment was requested.</summary>
-        public IReadOnlyDictionary<string, DateTimeOffset> NewerChanges { get; init; } =
-            new Dictionary<string, DateTimeOffset>();
-
-        /// <summary>Data that a request for the newest state includes, and that is known to be missing from this one.</summary>
-        public IReadOnlyList<RestoreItem> Lacking { get; init; } = [];
-
-        /// <summary>Copies that may have newer data for a request of the newest state. With a warning, one does.</summary>
-        public IReadOnlyList<Finding> NewerCopies { get; init; } = [];
+        public ResolvedRequest Request { get; init; } = new();
 
         /// <summary>Reads <see cref="RestoreOrigin.Offsets"/>.</summary>
         public static IEnumerable<(string Source, long Offset)> OffsetsOf(RestoreOrigin origin) =>
@@ -118,9 +103,6 @@ public abstract record RestoreSource
         public override KeyFacts? Keys => KeyFacts.Of(Manifest);
 
         public override IReadOnlyList<Finding> Findings => Manifest.Findings;
-
-        /// <inheritdoc cref="ChosenPoint.Note"/>
-        public string? Choice { get; init; }
 
         /// <summary>Its cluster's catalog; null if only the point itself is needed.</summary>
         public Catalog? Catalog { get; init; }

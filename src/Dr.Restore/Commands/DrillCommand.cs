@@ -69,7 +69,7 @@ internal sealed class DrillCommand : DrCommand
             inventory is null ? invocation.Parts().Names : invocation.Parts().NeededBy(inventory, []),
             cancellationToken
         );
-        if (source.Choice is { } choice)
+        if (source.Request.Choice is { } choice)
         {
             invocation.Warn(choice);
         }

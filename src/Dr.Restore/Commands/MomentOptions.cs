@@ -59,7 +59,9 @@ internal sealed class MomentOptions
         IEnumerable<string> parts
     )
     {
-        var older = source.Moments.Where(part => part.Value.Shortfall is not null && parts.Contains(part.Key)).ToList();
+        var older = source
+            .Request.Moments.Where(part => part.Value.Shortfall is not null && parts.Contains(part.Key))
+            .ToList();
         foreach (var (part, moment) in older)
         {
             invocation.Warn(
@@ -119,7 +121,7 @@ internal sealed class MomentOptions
             );
         }
 
-        if (source.Choice is { } choice)
+        if (source.Request.Choice is { } choice)
         {
             invocation.Warn(choice);
         }

@@ -57,7 +57,13 @@ internal sealed class OriginOptions
             && invocation.Value(_point) is PointSelector.Latest or PointSelector.LatestProven
         )
         {
-            return point with { Lacking = [.. point.Lacking, .. Uncaptured(invocation, point.Point, inventory)] };
+            return point with
+            {
+                Request = point.Request with
+                {
+                    Lacking = [.. point.Request.Lacking, .. Uncaptured(invocation, point.Point, inventory)],
+                },
+            };
         }
 
         // In place, a snapshot file may come from a survivor's disk, so it is compared with the store too.

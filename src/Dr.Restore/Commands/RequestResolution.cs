@@ -47,12 +47,13 @@ internal sealed class RequestResolution(
             : await OpenAsync(resolved, objects, cancellationToken);
         source = objects?.HasOtherPrefix == true ? WithExport(source) : source;
 
-        // If Dr has chosen the moment, an older state is better than a refusal.
-        source = source with
+        var reach = source.Request with
         {
-            IsExactMoment = source.IsExactMoment && request.State.Moment is not null,
+            // If Dr has chosen the moment, an older state is better than a refusal.
+            IsExactMoment = source.Request.IsExactMoment && request.State.Moment is not null,
+            Lacking = [.. source.Request.Lacking, .. ClaimsWithoutObjects(request, source)],
         };
-        return (resolved, source with { Lacking = [.. source.Lacking, .. ClaimsWithoutObjects(request, source)] });
+        return (resolved, source with { Request = reach });
     }
 
     /// <summary>For the state that an earlier rollback has saved. The point provides only its keys and the facts of the cluster.</summary>
@@ -69,12 +70,7 @@ internal sealed class RequestResolution(
             WithFiles = withFiles,
             Rollback = request.Rollback! with { WithFiles = withFiles },
         };
-        var latest = await OpenAsync(request, null, cancellationToken);
-        var source = new RestoreSource.FromPoint(latest.Point, latest.Reader)
-        {
-            Catalog = latest.Catalog,
-            Sandbox = latest.Sandbox,
-        };
+        var source = await OpenAsync(request, null, cancellationToken) with { Request = new() };
         return (request with { Resolved = SavedObjects.Resolve(file, source) }, source);
     }
 
@@ -86,12 +82,12 @@ internal sealed class RequestResolution(
             return source;
         }
 
-        var moments = source.Moments.ToDictionary();
+        var moments = source.Request.Moments.ToDictionary();
         moments[RestoreParts.Objects] = new(
             source.Point.StartedAt,
             "etcd has them below another prefix than /registry, so only the export of a point can be read"
         );
-        return source with { Replays = replays, Moments = moments };
+        return source with { Replays = replays, Request = source.Request with { Moments = moments } };
     }
 
     // Files are restored through their claims, and without stored changes only a point has those.

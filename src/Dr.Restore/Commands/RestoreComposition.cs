@@ -185,7 +185,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
                 atMoment?.Invoke(MomentOptions.ChoiceOf(invocation, points, sandbox, IsPreview), points)
                 ?? OpenAsync(points, text, needed, cancellationToken)
             );
-            if (source.Choice is { } choice)
+            if (source.Request.Choice is { } choice)
             {
                 invocation.Warn(choice);
             }
@@ -195,10 +195,13 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
                 source with
                 {
                     Catalog = points.Catalog,
-                    NewerCopies =
-                        text is PointSelector.Latest or PointSelector.LatestProven && !source.IsExactMoment
-                            ? await NewerCopies.FindAsync(invocation, points, needed, cancellationToken)
-                            : [],
+                    Request = source.Request with
+                    {
+                        NewerCopies =
+                            text is PointSelector.Latest or PointSelector.LatestProven && !source.Request.IsExactMoment
+                                ? await NewerCopies.FindAsync(invocation, points, needed, cancellationToken)
+                                : [],
+                    },
                     ReadAllChangesAsync = (part, stop) => changes.AfterAsync(part, source.Point, stop),
                 }
             );
@@ -225,14 +228,17 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
             points.Reader.Description,
             points.OpenForRestoreAsync(text, needed, cancellationToken)
         );
-        var source = new RestoreSource.FromPoint(chosen.Point, reader) { Choice = chosen.Note };
+        var source = new RestoreSource.FromPoint(chosen.Point, reader) { Request = new() { Choice = chosen.Note } };
         try
         {
             source = source with
             {
-                NewerChanges = await MomentOptions
-                    .ChoiceOf(invocation, points, null)
-                    .FindNewerChangesAsync(chosen.Point, cancellationToken),
+                Request = source.Request with
+                {
+                    NewerChanges = await MomentOptions
+                        .ChoiceOf(invocation, points, null)
+                        .FindNewerChangesAsync(chosen.Point, cancellationToken),
+                },
             };
         }
         catch (DrException exception)

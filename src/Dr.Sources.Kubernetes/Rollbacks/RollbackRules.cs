@@ -38,7 +38,7 @@ public static class RollbackRules
             );
         }
 
-        if (source.Moments.GetValueOrDefault(RestoreParts.Objects)?.Shortfall is { } shortfall)
+        if (source.Request.Moments.GetValueOrDefault(RestoreParts.Objects)?.Shortfall is { } shortfall)
         {
             obstacles.Add(
                 $"its objects are not stored for that moment: {shortfall}",

@@ -169,7 +169,7 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
         var own = SourceMoment.ForPoint(Name, stored.Point);
         item = item with { Moment = own.Reached };
         // A request for a moment has its own result, which includes the replayed changes.
-        return own.Shortfall is null || stored.Moments.ContainsKey(Name)
+        return own.Shortfall is null || stored.Request.Moments.ContainsKey(Name)
             ? item
             : item.AtBest(ItemState.Older, own.Shortfall);
     }
