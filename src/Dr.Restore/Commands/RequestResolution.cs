@@ -1,6 +1,7 @@
 using Dr.Application.Configuration;
 using Dr.Application.Continuous;
 using Dr.Catalogs;
+using Dr.Errors;
 using Dr.History.Browsing;
 using Dr.History.Changes;
 using Dr.History.Undo;
@@ -63,7 +64,7 @@ internal sealed class RequestResolution(
     )
     {
         var (earlier, file) = RollbackRuns.FindUndone(composition.RunsFolder, request.Rollback!, cluster.Name);
-        var withFiles = request.WithFiles && earlier.WithFiles;
+        var withFiles = request.WithFiles && earlier.Inventory.Rollback!.WithFiles;
         request = request with
         {
             State = new(PointSelector.Latest),
@@ -71,6 +72,15 @@ internal sealed class RequestResolution(
             Rollback = request.Rollback! with { WithFiles = withFiles },
         };
         var source = await OpenAsync(request, null, cancellationToken) with { Request = new() };
+        if (withFiles && earlier.Parts.Except(source.Holds).FirstOrDefault() is { } lacking)
+        {
+            throw new DrException(
+                ErrorCode.NoSuchPoint,
+                $"cannot undo {earlier.Run}: no usable point holds {lacking}",
+                "run `dr-service backup`, and then this command again"
+            );
+        }
+
         return (request with { Resolved = SavedObjects.Resolve(file, source) }, source);
     }
 

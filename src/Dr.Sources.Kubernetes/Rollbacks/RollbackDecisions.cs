@@ -26,6 +26,13 @@ internal static class RollbackDecisions
             .. Listing("to delete and create again", "object", changes.Recreated),
             .. Listing("emptyDir and ephemeral volumes are LOST", "workload", withScratch.Select(LiveObject.Of)),
             .. Releases(states),
+            .. from record in ApplicationStates.NewestRecords(states.Live.Values).Select(HelmRecord.Of)
+            where record.IsDeploying
+            select new Decision(
+                "to end first",
+                $"Helm, if it still runs for {record.Release}",
+                $"the release is {record.Status}, and Helm would change it during the rollback"
+            ),
             .. deployers.Select(deployer => new Decision(
                 "to keep suspended",
                 deployer.Title,

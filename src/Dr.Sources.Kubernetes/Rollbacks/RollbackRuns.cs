@@ -2,6 +2,7 @@ using Dr.Errors;
 using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Recovery.Running;
+using Dr.Sources.Kubernetes.Planning;
 using Dr.Sources.Kubernetes.Recovery;
 
 namespace Dr.Sources.Kubernetes.Rollbacks;
@@ -10,9 +11,9 @@ namespace Dr.Sources.Kubernetes.Rollbacks;
 public static class RollbackRuns
 {
     /// <summary>Finds the run that a request undoes.</summary>
-    /// <returns>Its request, and the file with the objects that it has saved.</returns>
+    /// <returns>Its plan, and the file with the objects that it has saved.</returns>
     /// <exception cref="DrException">It is not a rollback of this application, is still running, or has not changed anything.</exception>
-    public static (Rollback Request, string File) FindUndone(string runs, Rollback request, ClusterName cluster)
+    public static (RestorePlan Plan, string File) FindUndone(string runs, Rollback request, ClusterName cluster)
     {
         var run = request.Undoes!.Value;
         if (!RunFolder.Exists(runs, run))
@@ -35,13 +36,31 @@ public static class RollbackRuns
             );
         }
 
-        using var journal = folder.OpenJournal(run);
-        return journal.Earlier.Any(entry => entry.Step == RollbackSteps.Stop)
-            ? (earlier, SavedObjects.FileIn(folder.Path))
+        if (
+            earlier is { WithFiles: true, Undoes: { } first }
+            && RunFolder.Exists(runs, first)
+            && !HasReached(runs, first, ObjectsSteps.Verify)
+        )
+        {
+            throw Obstacles.Refusal(
+                request,
+                $"before {run}, the rollback {first} was half done, so its objects and files may not match",
+                $"run `dr-restore resume {run}` if that has not finished; then name a point or a moment"
+            );
+        }
+
+        return HasReached(runs, run, RollbackSteps.Stop)
+            ? (plan, SavedObjects.FileIn(folder.Path))
             : throw new DrException(
                 ErrorCode.Usage,
                 $"there is nothing to undo: {run} has not stopped or changed the application",
                 $"`dr-restore resume {run}` continues it"
             );
+    }
+
+    private static bool HasReached(string runs, RunId run, string step)
+    {
+        using var journal = RunFolder.Find(runs, run).Folder.OpenJournal(run);
+        return journal.Earlier.Any(entry => entry.Step == step);
     }
 }
