@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization;
 using Dr.Findings;
-using Dr.LiveCluster.Workloads;
 using Dr.Modules.Restores;
 
 namespace Dr.Sources.Kubernetes.Planning;
