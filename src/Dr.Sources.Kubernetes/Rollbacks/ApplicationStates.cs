@@ -70,17 +70,7 @@ internal sealed record ApplicationStates(
             .Where(item => keys.Contains(item.Key) && IsWritten(item, live))
             .ToDictionary(item => item.Key);
 
-        // A finished Job that is not written is another one if its uid differs.
-        var uids = stored.Values.Select(item => item.Uid).ToHashSet();
-        var known = stored
-            .Values.Where(item => item.Name.Type != ApiTypes.Jobs && item.Name.Type != ApiTypes.Pods)
-            .Select(item => item.Key)
-            .Concat(wanted.Keys)
-            .ToHashSet();
-        var later = live.Values.Where(item =>
-            !known.Contains(item.Key) && !uids.Contains(item.Uid) && !RestoreRules.IsEveryClusters(item.Name)
-        );
-        return new(wanted, live, [.. later])
+        return new(wanted, live, FindLater(live.Values, [.. stored.Values], wanted.Keys))
         {
             Listed = listed,
             AggregatedApis = unknown,
@@ -106,6 +96,27 @@ internal sealed record ApplicationStates(
             .Where(content => HelmRecord.Of(content) is not null)
             .OrderByDescending(record => record.Label("version")?.PadLeft(10), StringComparer.Ordinal)
             .DistinctBy(record => HelmRecord.Of(record)!.Release);
+
+    private static List<ServedObject> FindLater(
+        IEnumerable<ServedObject> live,
+        List<ServedObject> stored,
+        IEnumerable<string> wanted
+    )
+    {
+        // A finished Job or pod that is not written is another one if its uid differs.
+        var uids = stored.Select(item => item.Uid).ToHashSet();
+        var known = stored
+            .Where(item => item.Name.Type != ApiTypes.Jobs && item.Name.Type != ApiTypes.Pods)
+            .Select(item => item.Key)
+            .Concat(wanted)
+            .ToHashSet();
+        return
+        [
+            .. live.Where(item =>
+                !known.Contains(item.Key) && !uids.Contains(item.Uid) && !RestoreRules.IsEveryClusters(item.Name)
+            ),
+        ];
+    }
 
     private static bool IsContext(ObjectName name) =>
         ObjectSelection.BringsAlong(name) || name.Type == ApiTypes.Secrets || name.Type == ApiTypes.Volumes;

@@ -19,7 +19,7 @@ internal sealed class RollbackPlanner(ApiClient client, RestoreSource source, Re
     )
     {
         var request = plan.Inventory.Rollback!;
-        var (types, isSameCluster) = await new TargetSurvey(client, source).ReadAsync(cancellationToken);
+        var (types, isSameCluster) = await new TargetSurvey(client, source, setup.Clock).ReadAsync(cancellationToken);
         if (!isSameCluster)
         {
             throw Obstacles.Refusal(
