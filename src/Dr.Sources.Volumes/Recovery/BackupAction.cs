@@ -11,7 +11,7 @@ namespace Dr.Sources.Volumes.Recovery;
 /// <summary>Ends a rollback with a backup, because the newest stored files are otherwise those that it has discarded.</summary>
 internal sealed class BackupAction(RollbackBackup backup) : IStepAction
 {
-    public string Name => RollbackSteps.Backup;
+    public string Name => VolumesRollbackSteps.Backup;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -209,7 +209,7 @@ internal sealed class ClaimFill
         }
 
         if (
-            _context.Ended.ContainsKey(RollbackSteps.Prefill)
+            _context.Ended.ContainsKey(VolumesRollbackSteps.Prefill)
             && await _pod.FindRunningAsync(cancellationToken) is { } running
         )
         {

@@ -43,7 +43,7 @@ internal sealed class DatabaseRecovery(
         var file = Path.Combine(context.Folder, $"{HelperPod.NameOf("recovered-", databases[0].Name)}.json");
         await ReadStatesAsync(cancellationToken);
         var isPrepared =
-            context.Ended.ContainsKey(RollbackSteps.Prefill)
+            context.Ended.ContainsKey(VolumesRollbackSteps.Prefill)
             && context.Step.Id == VolumesSteps.Fill
             && File.Exists(file)
             && _states.Values.All(state => state == VolumeScripts.Recovered);

@@ -26,7 +26,7 @@ internal sealed class FillAction(
     /// <summary>For a rollback, while its application runs. The helper pods stay for the step that puts the files in place.</summary>
     public bool OnlyStages { get; init; }
 
-    public string Name => OnlyStages ? RollbackSteps.Prefill : VolumesSteps.Fill;
+    public string Name => OnlyStages ? VolumesRollbackSteps.Prefill : VolumesSteps.Fill;
 
     public bool IsPreparation => OnlyStages;
 

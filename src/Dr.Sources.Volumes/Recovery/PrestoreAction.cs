@@ -8,7 +8,7 @@ namespace Dr.Sources.Volumes.Recovery;
 /// <summary>Backs up an application before a rollback stops it. That shortens the downtime, and finds a broken repository in time.</summary>
 internal sealed class PrestoreAction(RollbackBackup backup, TargetApi api) : IStepAction
 {
-    public string Name => RollbackSteps.Prestore;
+    public string Name => VolumesRollbackSteps.Prestore;
 
     public bool RerunOnResume => true;
 

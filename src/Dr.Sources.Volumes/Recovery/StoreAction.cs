@@ -31,7 +31,7 @@ internal sealed class StoreAction(RollbackBackup backup, HostSet hosts, TargetAp
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var plan = context.Plan;
-        if (RollbackSteps.HasExchangeBegun(plan, context.Earlier))
+        if (VolumesRollbackSteps.HasExchangeBegun(plan, context.Earlier))
         {
             return context.Before!;
         }
@@ -85,7 +85,7 @@ internal sealed class StoreAction(RollbackBackup backup, HostSet hosts, TargetAp
     {
         var restored = context.Plan.Volumes?.Destinations().Select(target => target.Snapshot) ?? [];
         var running = context
-            .Facts<StoredPresent>(RollbackSteps.Prestore)
+            .Facts<StoredPresent>(VolumesRollbackSteps.Prestore)
             .Snapshots.Concat(restored)
             .Where(snapshot => snapshot.Name == stopped.Name)
             .SelectMany(snapshot => snapshot.Databases ?? [])

@@ -94,7 +94,7 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
         plan = volumes is null ? plan : await AddCheckedAsync(plan, volumes, point, cancellationToken);
         if (inventory.Rollback is not null)
         {
-            return await new RollbackPlanner(tools, setup, ApiOf(plan.Inventory)).CompleteAsync(
+            return await new VolumesRollbackPlanner(tools, setup, ApiOf(plan.Inventory)).CompleteAsync(
                 plan,
                 point,
                 cancellationToken

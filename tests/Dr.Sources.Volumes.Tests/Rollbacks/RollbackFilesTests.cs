@@ -176,6 +176,9 @@ public sealed class RollbackFilesTests(SharedApiServer servers) : IAsyncLifetime
             await _lab.ShellAsync("umount store");
         }
 
+        _app.Namespace = "other";
+        await AssertRefusedAsync(1, "outside the namespace");
+        _app.Namespace = null;
         await _lab.UseAsync("data", pod: "dr-fill-other");
         await AssertRefusedAsync(1, "another restore");
         _lab.Configure("exclude: [{claim: data}]");
@@ -257,6 +260,28 @@ public sealed class RollbackFilesTests(SharedApiServer servers) : IAsyncLifetime
         );
         await server.DockerAsync("start");
         await server.UntilAsync($"{Sql} 'SELECT * FROM test.item' | grep 42");
+    }
+
+    [Fact, Slow]
+    public async Task A_later_replica_is_no_warning_and_the_timeline_of_its_promotion_is_skipped()
+    {
+        await _lab.AddAsync("db-0");
+        await using var server = await Workload.StartAsync(
+            _lab,
+            ["db-0"],
+            "initdb -A trust -N --wal-segsize=1 /srv/db-0/pg; exec postgres -D /srv/db-0/pg -k /tmp",
+            "--env=PGHOST=/tmp"
+        );
+        await server.UntilAsync("pg_isready");
+        await _lab.BackUpAsync();
+        await _lab.AddAsync("db-1");
+        _app.Claims = ["db-0"];
+        _app.LaterClaims = ["db-1"];
+        _app.Stop = server.KillAsync;
+
+        await RollBackAsync(0);
+
+        Assert.NotEqual("00000002.history", await _lab.ShellAsync("cd db-0/pg/pg_wal; ls *.history"));
     }
 
     public ValueTask DisposeAsync()

@@ -20,6 +20,9 @@ internal sealed class ScriptedApplication : ISourceModule, IRestorePart
 
     public string[] LaterClaims { get; set; } = [];
 
+    /// <summary>Null for that of the claims.</summary>
+    public string? Namespace { get; set; }
+
     public RunId? Undoes { get; set; }
 
     /// <summary>Of the last plan.</summary>
@@ -33,7 +36,7 @@ internal sealed class ScriptedApplication : ISourceModule, IRestorePart
 
     public Inventory ReadInventory(YamlSection root, Inventory inventory)
     {
-        inventory = inventory with { Rollback = new(Lab.Space) { Undoes = Undoes } };
+        inventory = inventory with { Rollback = new(Namespace ?? Lab.Space) { Undoes = Undoes } };
         inventory.SetSection(Name, new JsonObject());
         return inventory;
     }

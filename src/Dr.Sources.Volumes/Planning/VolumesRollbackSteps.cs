@@ -7,7 +7,7 @@ using Dr.Sources.Volumes.Format;
 namespace Dr.Sources.Volumes.Planning;
 
 /// <summary>What a rollback adds to the steps and decisions of a restore of volumes. Pure.</summary>
-internal static class RollbackSteps
+internal static class VolumesRollbackSteps
 {
     public const string Discard = "volumes/discard";
     public const string Prefill = "volumes/prefill";

@@ -14,7 +14,7 @@ using Dr.Stores;
 namespace Dr.Sources.Volumes.Recovery;
 
 /// <summary>Makes the plan of a restore of volumes that of a rollback, or refuses one that could not finish or be undone.</summary>
-internal sealed class RollbackPlanner(VolumeTools tools, RestoreSetup setup, TargetApi api)
+internal sealed class VolumesRollbackPlanner(VolumeTools tools, RestoreSetup setup, TargetApi api)
 {
     private const string NoFiles = "add --no-files to leave all files as they are";
 
@@ -42,7 +42,12 @@ internal sealed class RollbackPlanner(VolumeTools tools, RestoreSetup setup, Tar
         {
             LaterClaims =
             [
-                .. plan.LaterClaims!.Select(claim => claim with { IsStored = protectedClaims.Contains(claim.Name) }),
+                .. plan.LaterClaims!.Select(claim =>
+                    claim with
+                    {
+                        IsStored = protectedClaims.Contains(claim.Name) && IsInNamespace(plan, claim.Name),
+                    }
+                ),
             ],
         };
         // An undo restores all that its run has replaced.
@@ -54,7 +59,7 @@ internal sealed class RollbackPlanner(VolumeTools tools, RestoreSetup setup, Tar
 
         RequireStorable(plan, cluster, protectedClaims);
         await RequireWriteAccessAsync(plan, backup.RequiredStorage, cancellationToken);
-        return RollbackSteps.Add(
+        return VolumesRollbackSteps.Add(
             plan.Volumes is null ? plan : await InspectNodesAsync(plan, cluster, cancellationToken)
         );
     }
@@ -114,8 +119,21 @@ internal sealed class RollbackPlanner(VolumeTools tools, RestoreSetup setup, Tar
         }
     }
 
+    // A capture covers one namespace, and a chart may put claims into others.
+    private static bool IsInNamespace(RestorePlan plan, string claim) =>
+        claim.Split('/')[0] == plan.Inventory.Rollback!.Namespace;
+
     private static void RequireStorable(RestorePlan plan, ClusterStorage cluster, HashSet<string> protectedClaims)
     {
+        if (plan.Claims!.FirstOrDefault(claim => claim.HasFiles && !IsInNamespace(plan, claim.Name)) is { } outside)
+        {
+            throw Refusal(
+                outside.Name,
+                "it is outside the namespace of its release",
+                "roll back each namespace on its own"
+            );
+        }
+
         if (plan.ReplacedClaims().Find(claim => !protectedClaims.Contains(claim.Name)) is { } unprotected)
         {
             throw Refusal(
