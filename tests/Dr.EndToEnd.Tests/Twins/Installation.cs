@@ -3,7 +3,8 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests.Twins;
 
 /// <summary>One application in one cluster. Its name is that of its namespace and its release, and is part of its cluster-scoped names.</summary>
-internal sealed class Installation(ApiServer server, string name, string helmHome)
+/// <param name="queue">Null in the twin.</param>
+internal sealed class Installation(ApiServer server, string name, string helmHome, CommandQueue? queue = null)
 {
     private static readonly string s_sources = Path.Combine(Lab.Root, "tests", "Dr.EndToEnd.Tests", "Twins");
 
@@ -18,6 +19,8 @@ internal sealed class Installation(ApiServer server, string name, string helmHom
 
     private readonly string _manifests = Directory.CreateDirectory(server.NewFile(name)).FullName;
     private readonly BasketOperator _operator = new(server, name);
+
+    public static string Chart => Path.Combine(s_sources, "chart");
 
     public ApiServer Server => server;
 
@@ -50,8 +53,13 @@ internal sealed class Installation(ApiServer server, string name, string helmHom
         await _operator.ReconcileAsync(version);
     }
 
-    public async Task KubectlAsync(IEnumerable<string> arguments) =>
-        (await server.KubectlAsync([$"--namespace={name}", .. arguments], Cancellation)).Succeeded();
+    public Task KubectlAsync(IEnumerable<string> arguments)
+    {
+        return queue?.RunAsync(RunAsync) ?? RunAsync();
+
+        async Task RunAsync() =>
+            (await server.KubectlAsync([$"--namespace={name}", .. arguments], Cancellation)).Succeeded();
+    }
 
     public async Task HelmAsync(IEnumerable<string> arguments)
     {
@@ -118,8 +126,8 @@ internal sealed class Installation(ApiServer server, string name, string helmHom
         await HelmAsync([
             helmCommand,
             name,
-            Path.Combine(s_sources, "chart"),
-            $"--set=version={version}",
+            Chart,
+            $"--set=version={version},site=production",
             "--disable-openapi-validation",
         ]);
         await KubectlAsync(["apply", "--validate=false", .. Files("client-side.yaml")]);

@@ -9,8 +9,10 @@ internal sealed record ResourceType(string Kind, string Collection)
         {
             ("api/v1", ["ConfigMap", "Secret", "Service", "ServiceAccount", "PersistentVolumeClaim", "Pod", "Event"]),
             ("apis/apps/v1", ["Deployment", "StatefulSet", "ReplicaSet", "ControllerRevision"]),
+            ("apis/autoscaling/v2", ["HorizontalPodAutoscaler"]),
             ("apis/batch/v1", ["Job", "CronJob"]),
             ("apis/discovery.k8s.io/v1", ["EndpointSlice"]),
+            ("apis/networking.k8s.io/v1", ["NetworkPolicy"]),
             ("apis/rbac.authorization.k8s.io/v1", ["Role", "RoleBinding"]),
             ($"apis/{space}.example/v1", ["Basket"]),
         }.SelectMany(group => group.Kinds.Select(kind => Of($"{group.Api}/namespaces/{space}", kind)));
@@ -28,8 +30,10 @@ internal sealed record ResourceType(string Kind, string Collection)
             (Of("api/v1", "PersistentVolume"), $"{space}-data"),
             (Of("api/v1", "PersistentVolume"), $"{space}-spare"),
             (Of("apis/rbac.authorization.k8s.io/v1", "ClusterRole"), $"{space}-reader"),
+            (Of("apis/rbac.authorization.k8s.io/v1", "ClusterRole"), $"{space}-demo"),
             (Of("apis/rbac.authorization.k8s.io/v1", "ClusterRoleBinding"), $"{space}-readers"),
         ];
 
-    private static ResourceType Of(string prefix, string kind) => new(kind, $"/{prefix}/{kind.ToLowerInvariant()}s");
+    private static ResourceType Of(string prefix, string kind) =>
+        new(kind, $"/{prefix}/{kind.ToLowerInvariant().Replace("policy", "policie", StringComparison.Ordinal)}s");
 }

@@ -18,13 +18,16 @@ internal sealed record RoundReport(
 
     public TimeSpan UndoDuration { get; init; }
 
+    /// <summary>The clusters were equal after the undo, and after the next upgrade.</summary>
+    public bool IsEqual { get; init; }
+
     public bool Passed => Problems.Count == 0;
 
     public bool EndedWithZero => Undo?.ExitCode == 0;
 
     public string Summary =>
         $"{Planned.Number, 3} {Planned.Kind, -22} exit {Undo?.ExitCode.ToString() ?? "-", -2} {Duration.TotalSeconds, 5:0.0} s"
-        + $" (restore {UndoDuration.TotalSeconds:0.0} s) {(Passed ? "passed" : "FAILED")}";
+        + $" (undo {UndoDuration.TotalSeconds:0.0} s) {(Passed ? "passed" : "FAILED")}{(IsEqual ? "" : ", differs")}";
 
     public string Details =>
         string.Join(

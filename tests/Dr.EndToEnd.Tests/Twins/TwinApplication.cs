@@ -57,6 +57,23 @@ internal sealed class TwinApplication(Installation inProtected, Installation inT
         return edited.Id;
     }
 
+    /// <summary>Creates and changes objects beside the Helm release, in both clusters.</summary>
+    public Task WorkBesideReleaseAsync() =>
+        InBothAsync(async installation =>
+        {
+            var maps = ResourceType.In(installation.Name, "ConfigMap").Collection;
+            await installation.Server.PostAsync(
+                maps,
+                "kubectl-create",
+                $$"""{"metadata": {"name": "note-{{_version}}"} }"""
+            );
+            await installation.Server.PatchAsync(
+                $"{maps}/worker-settings",
+                "kubectl-edit",
+                $$"""{"data": {"note": "{{_version}}"} }"""
+            );
+        });
+
     private static Task<ApplicationState> SettleAsync(Installation installation) =>
         installation.PollAsync(state => !state.PendingWork.Any(), s_settleTimeout);
 

@@ -14,6 +14,7 @@ internal sealed class TwinClusters : IAsyncDisposable
     };
 
     private readonly CancellationTokenSource _stopping = new();
+    private readonly CommandQueue _queue = new();
     private ApiServer? _protected;
     private ApiServer? _twin;
     private ObjectStage? _objects;
@@ -44,7 +45,7 @@ internal sealed class TwinClusters : IAsyncDisposable
     public async Task<TwinApplication> InstallAsync(string name)
     {
         var helmHome = Stage.File($"helm-{name}");
-        var application = new TwinApplication(new(_protected!, name, helmHome), new(_twin!, name, helmHome));
+        var application = new TwinApplication(new(_protected!, name, helmHome, _queue), new(_twin!, name, helmHome));
         await application.InstallAsync();
         return application;
     }
@@ -56,19 +57,26 @@ internal sealed class TwinClusters : IAsyncDisposable
         _service = RunningProgram.Start(Stage.Service("run"));
         // why: the service would block once its log has filled the pipe
         _serviceOutput = _service.EndAsync(_stopping.Token);
-        await Waiting.UntilAsync(
-            "changes are stored",
-            Waiting.WaitTimeout,
-            _ => Task.FromResult(Directory.EnumerateFiles(Stage.Store, "*.seg", SearchOption.AllDirectories).Any()),
-            Cancellation
-        );
+        await AwaitStoredAsync();
     }
 
-    public async Task<ProgramResult> UndoAsync(Mistake mistake)
+    /// <summary>Waits for a segment that has begun after now. A named state does not wait for the newest changes.</summary>
+    public Task AwaitStoredAsync()
     {
-        using var restore = RunningProgram.Start(
-            Stage.Restore(["restore", .. mistake.What, "--before-deletion", "--yes", "--json"])
+        var wanted = Count() + 2;
+        return Waiting.UntilAsync(
+            "changes are stored",
+            Waiting.WaitTimeout,
+            _ => Task.FromResult(Count() >= wanted),
+            Cancellation
         );
+
+        int Count() => Directory.EnumerateFiles(Stage.Store, "*.seg", SearchOption.AllDirectories).Count();
+    }
+
+    public async Task<ProgramResult> UndoAsync(IEnumerable<string> command)
+    {
+        using var restore = RunningProgram.Start(Stage.Restore([.. command, "--yes", "--json"]));
         // why: a restore that hangs must fail its own mistake, and not block the lane
         return await restore.EndAsync(Cancellation).WaitAsync(Waiting.WaitTimeout, TimeProvider.System, Cancellation);
     }
@@ -81,6 +89,7 @@ internal sealed class TwinClusters : IAsyncDisposable
         );
         _service?.Dispose();
         _stopping.Dispose();
+        _queue.Dispose();
         foreach (var part in new IAsyncDisposable?[] { _objects, _twin, _protected }.OfType<IAsyncDisposable>())
         {
             await part.DisposeAsync();

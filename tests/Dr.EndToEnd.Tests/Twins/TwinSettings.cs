@@ -8,12 +8,12 @@ namespace Dr.EndToEnd.Tests.Twins;
 /// <param name="Log"><c>DR_TWIN_LOG</c>: a file that gets a line for each mistake. Differences and Dr's output go to <c>FILE.details</c>.</param>
 internal sealed record TwinSettings(int Seed, int Mistakes, int Lanes, IReadOnlyList<string> Kinds, string? Log)
 {
-    public static TwinSettings FromEnvironment() =>
+    public static TwinSettings FromEnvironment(int mistakes, IReadOnlyList<string> kinds) =>
         new(
             int.Parse(Variable("DR_TWIN_SEED") ?? "1"),
-            int.Parse(Variable("DR_TWIN_MISTAKES") ?? "200"),
+            int.Parse(Variable("DR_TWIN_MISTAKES") ?? $"{mistakes}"),
             int.Parse(Variable("DR_TWIN_LANES") ?? "3"),
-            Variable("DR_TWIN_KINDS")?.Split(',') ?? MistakeCatalog.Kinds,
+            Variable("DR_TWIN_KINDS")?.Split(',') ?? kinds,
             Variable("DR_TWIN_LOG")
         );
 

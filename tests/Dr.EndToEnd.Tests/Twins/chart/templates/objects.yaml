@@ -33,7 +33,7 @@ apiVersion: v1
 kind: Service
 metadata: {name: web-service, labels: {tier: front}}
 spec:
-  type: NodePort
+  type: {{ if .Values.site }}NodePort{{ else }}ClusterIP{{ end }}
   selector: {app: web}
   ports: [{name: http, port: 80}]
 ---
