@@ -23,12 +23,12 @@ internal sealed class LabGitea(KubeadmSite site)
     private string ClientFolder => site.File("gitea-client");
 
     /// <summary>Adds machine 2 to the cluster of machine 1, and installs the release.</summary>
-    public async Task InstallAsync()
+    public async Task InstallAsync(params string[] options)
     {
         await site.LabAsync("up", "2");
         await site.LabAsync("join", "2");
         await Task.WhenAll(site.LabAsync("load-image", "gitea", "1"), site.LabAsync("load-image", "postgres", "2"));
-        await site.HelmAsync("install", Name, Chart, "-n", Name, "--create-namespace");
+        await site.HelmAsync(["install", Name, Chart, "-n", Name, "--create-namespace", .. options]);
         await WaitUntilServingAsync();
         await site.KubectlAsync("-n", Name, "exec", Deployment, "--", "sh", "-c", CreateUser);
         Directory.CreateDirectory(ClientFolder);
@@ -58,6 +58,31 @@ internal sealed class LabGitea(KubeadmSite site)
         await WaitUntilServingAsync();
         var check = (await Client("check", $"{moment:O}").RunAsync(Cancellation)).AssertExitCode(0);
         TestContext.Current.TestOutputHelper?.WriteLine($"Gitea at {moment:O}: {check.Output.Trim()}");
+    }
+
+    public async Task UpgradeAsync(string values)
+    {
+        await site.HelmAsync("upgrade", Name, Chart, "-n", Name, "--reuse-values", "--set", values, "--wait");
+        await WaitUntilServingAsync();
+    }
+
+    /// <summary>Creates a repository with a commit, and an attachment.</summary>
+    public async Task AddAsync(string name) => (await Client("add", name).RunAsync(Cancellation)).AssertExitCode(0);
+
+    /// <summary>The names of all repositories, commits and attachments. Asserts that Gitea serves each of them now.</summary>
+    public async Task<string[]> ListAsync() =>
+        (await Client("list").RunAsync(Cancellation)).AssertExitCode(0).Output.Trim().Split(' ');
+
+    /// <summary>What the pods of both nodes have run since the last call, in order and without repetitions. Needs the value <c>witness</c>.</summary>
+    public async Task<List<string>> TakeVersionsAsync()
+    {
+        const string Take = "cat /var/log/versions && : >/var/log/versions";
+        var logs = await Task.WhenAll(site.LabAsync("ssh", "1", Take), site.LabAsync("ssh", "2", Take));
+        var versions = logs.SelectMany(log => log.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+            .Order(StringComparer.Ordinal)
+            .Select(line => line.Split(' ', 2)[1])
+            .ToList();
+        return [.. versions.Where((version, index) => index == 0 || version != versions[index - 1])];
     }
 
     public async Task PrintLogsAsync()

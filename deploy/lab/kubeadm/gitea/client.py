@@ -4,6 +4,8 @@
 Usage: client.py URL setup       creates a token and the issue for attachments. The administrator `lab` must exist
        client.py URL write       starts two operations per second, one at a time, until the file `stop` exists
        client.py URL check TIME  fails unless Gitea has the state of that time (ISO 8601), and accepts writes
+       client.py URL add NAME    creates a repository with a commit, and an attachment
+       client.py URL list        prints all repositories, commits and attachments, and fails if one is unusable
 
 The token, the journal and the commits are kept in the current directory.
 """
@@ -202,6 +204,19 @@ def check(timestamp):
     print(f"{len(present)} operations; {last['name']} ran from {last['started'] - moment:+.3f} s to {last['acknowledged'] - moment:+.3f} s")
 
 
+def add(name):
+    create(f"create-{name}")
+    push(f"push-{name}", f"create-{name}")
+    attach(f"attach-{name}")
+
+
+def list_contents():
+    found, errors = read_state()
+    if errors:
+        sys.exit("\n".join(f"{name} {error}" for name, error in errors.items()))
+    print(*sorted(found))
+
+
 if __name__ == "__main__":
     URL = sys.argv[1]
-    {"setup": setup, "write": write, "check": check}[sys.argv[2]](*sys.argv[3:])
+    {"setup": setup, "write": write, "check": check, "add": add, "list": list_contents}[sys.argv[2]](*sys.argv[3:])

@@ -3,3 +3,7 @@ nodes:
   gitea: node1
   postgres: node2
 nodePort: 30300
+# An upgrade to version 2 deletes the rows of all attachments. With nodes.attachments, new ones are stored on that claim.
+version: 1
+# Whether each pod logs its version and that of its data in /var/log/versions on its node.
+witness: false

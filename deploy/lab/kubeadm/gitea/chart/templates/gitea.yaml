@@ -17,7 +17,7 @@ spec:
   strategy: {type: Recreate}
   selector: {matchLabels: {app: gitea}}
   template:
-    metadata: {labels: {app: gitea}}
+    metadata: {labels: {app: gitea, version: "{{ .Values.version }}"}}
     spec:
       terminationGracePeriodSeconds: 5
       # A hostPath volume does not support fsGroup.
@@ -27,6 +27,13 @@ spec:
           imagePullPolicy: Never
           command: [chown, "5432:5432", /data]
           volumeMounts: [{name: data, mountPath: /data}]
+        {{- if (.Values.nodes).attachments }}
+        - name: attachments-owner
+          image: lab.invalid/busybox:1
+          imagePullPolicy: Never
+          command: [chown, "5432:5432", /data]
+          volumeMounts: [{name: attachments, mountPath: /data}]
+        {{- end }}
       containers:
         - name: gitea
           image: lab.invalid/gitea:1
@@ -41,7 +48,17 @@ spec:
               [ -f /data/custom/conf/app.ini ] || install -D -m 600 /settings/app.ini /data/custom/conf/app.ini
               exec gitea web
           startupProbe: {httpGet: {port: 3000, path: /api/healthz}, periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 300}
-          volumeMounts: [{name: data, mountPath: /data}, {name: settings, mountPath: /settings}]
+          volumeMounts:
+            - {name: data, mountPath: /data}
+            - {name: settings, mountPath: /settings}
+            {{- if (.Values.nodes).attachments }}
+            - {name: attachments, mountPath: /data/data/attachments}
+            {{- end }}
+        {{- include "witness.container" . }}
       volumes:
         - {name: data, persistentVolumeClaim: {claimName: gitea}}
         - {name: settings, secret: {secretName: gitea}}
+        {{- if (.Values.nodes).attachments }}
+        - {name: attachments, persistentVolumeClaim: {claimName: attachments}}
+        {{- end }}
+        {{- include "witness.volume" . }}

@@ -46,4 +46,7 @@ spec:
               exec postgres -c listen_addresses='*'
           startupProbe: {exec: {command: [pg_isready, -U, gitea]}, periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 300}
           volumeMounts: [{name: data, mountPath: /data}]
-      volumes: [{name: data, persistentVolumeClaim: {claimName: postgres}}]
+        {{- include "witness.container" . }}
+      volumes:
+        - {name: data, persistentVolumeClaim: {claimName: postgres}}
+        {{- include "witness.volume" . }}

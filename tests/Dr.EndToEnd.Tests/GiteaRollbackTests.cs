@@ -1,0 +1,164 @@
+using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
+using Dr.Testing.Servers;
+
+namespace Dr.EndToEnd.Tests;
+
+/// <summary>Rolls back a Helm upgrade whose migration has deleted rows. Gitea's API, its pods and Helm show the result.</summary>
+[Slow]
+[Collection(KubeadmLane.Name)]
+public sealed class GiteaRollbackTests : IAsyncDisposable
+{
+    private const string BadUpgrade = "version=2,nodes.attachments=node1";
+    private const string Old = "code 1 on data 1";
+    private const string New = "code 2 on data 2";
+
+    private readonly KubeadmSite _site = new() { HasApiServer = true };
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    private LabGitea Gitea => new(_site);
+
+    // One test, because the lab takes minutes to start.
+    [Fact]
+    public async Task A_bad_upgrade_is_rolled_back_and_the_rollback_is_undone_even_if_it_is_killed_at_each_step()
+    {
+        await _site.CreateAsync("1");
+        await Gitea.InstallAsync("--set", "witness=true");
+        await Gitea.AddAsync("before");
+        await _site.ProtectAsync();
+        using var service = await _site.FollowAsync();
+        var point = (await _site.RunAsync("dr-service backup prod --json")).AssertExitCode(0).Json["id"];
+        var good = await ReadStateAsync();
+        await Gitea.UpgradeAsync(BadUpgrade);
+        await Gitea.TakeVersionsAsync();
+        await Gitea.AddAsync("after");
+        Assert.Equal(["attach-before"], good.Except(await Gitea.ListAsync()).Where(name => !name.Contains('/')));
+
+        await RollBackUpgradeAndUndoAsync($"release/gitea -n gitea {await MomentBeforeUpgradeAsync()}", good);
+        var rollback = $"dr-restore rollback namespace/gitea --from {point} --kubeconfig admin.conf";
+        await UndoKilledRunAsync(rollback);
+        await KillAtEachStepAsync(rollback, good);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Gitea.PrintLogsAsync();
+        await _site.DisposeAsync();
+    }
+
+    private async Task RollBackUpgradeAndUndoAsync(string request, string[] good)
+    {
+        var bad = await ReadStateAsync();
+
+        // The files are those of the backup, and so older than the moment.
+        var rollback = await RunAsync(3, $"dr-restore rollback {request} --kubeconfig admin.conf --yes");
+
+        await AssertStateAsync(good, New, Old);
+        Assert.Matches("outcome +the application works, with the files of", rollback.Output);
+        await Gitea.UpgradeAsync("comment=next");
+        await Gitea.AddAsync("next");
+        await UndoAsync(rollback, bad);
+    }
+
+    private async Task UndoKilledRunAsync(string rollback)
+    {
+        await Gitea.AddAsync("undone");
+        var bad = await ReadStateAsync();
+        await _site.KillAfterAsync($"{rollback} --yes", "volumes/place");
+
+        await RunAsync(
+            0,
+            $"dr-restore rollback namespace/gitea --from {_site.NewestRun} --kubeconfig admin.conf --yes"
+        );
+
+        await AssertStateAsync(bad, New);
+    }
+
+    private async Task KillAtEachStepAsync(string rollback, string[] good)
+    {
+        var plan = (await _site.RunAsync($"{rollback} --dry-run --json")).AssertExitCode(0).Json;
+        var steps = plan["steps"]!.AsArray().Select(step => $"{step!["id"]}").ToHashSet();
+        await KillAtOneOfAsync($"{rollback} --yes", steps);
+        // Gitea still serves, and the plan does not know this write.
+        await Gitea.AddAsync("meanwhile");
+        var bad = await ReadStateAsync();
+        var resume = $"dr-restore resume {_site.NewestRun}";
+        while (steps.Count > 0)
+        {
+            await KillAtOneOfAsync(resume, steps);
+        }
+
+        var resumed = await RunAsync(0, resume);
+
+        await AssertStateAsync(good, New, Old);
+        await UndoAsync(resumed, bad);
+    }
+
+    /// <summary>Kills the command when one of the steps begins. Removes that step, and any that has ended before the signal arrived.</summary>
+    private async Task KillAtOneOfAsync(string line, HashSet<string> steps)
+    {
+        using var program = RunningProgram.Start(_site.Call(line));
+        var isReached = await program.ReachesAsync(
+            progress => progress.Word == "begin" && steps.Remove(progress.Step),
+            Cancellation
+        );
+        var killed = await program.KillAsync(Cancellation);
+        TestContext.Current.TestOutputHelper?.WriteLine($"killed:\n{killed.Error}");
+        Assert.True(isReached, $"{string.Join(", ", steps)} did not begin:\n{killed.Output}{killed.Error}");
+        steps.RemoveWhere(step => killed.Error.Contains($" end {step} ", StringComparison.Ordinal));
+    }
+
+    private async Task UndoAsync(ProgramResult rollback, string[] bad)
+    {
+        // As a provisioner does with the disk of a deleted claim.
+        await _site.LabAsync("ssh", "1", "rm -r /srv/gitea/attachments");
+        await RunAsync(0, $"{rollback.Output.Trim().Split('\n')[^1]} --yes");
+        await AssertStateAsync(bad, Old, New);
+    }
+
+    private async Task<string> MomentBeforeUpgradeAsync()
+    {
+        var history = "";
+        await Waiting.UntilAsync(
+            "the whole upgrade is stored",
+            Waiting.WaitTimeout,
+            async _ =>
+                (history = (await RunAsync(0, "dr-restore history namespace/gitea")).Output).Contains(
+                    "helm upgrade gitea/gitea, revision 1 to 2:",
+                    StringComparison.Ordinal
+                ),
+            Cancellation
+        );
+        return Assert
+            .Single(history.Split('\n'), line => line.Contains("  --at", StringComparison.Ordinal))
+            .Split("  ")[1];
+    }
+
+    private async Task AssertStateAsync(string[] state, params string[] versions)
+    {
+        Assert.Equal(versions, await Gitea.TakeVersionsAsync());
+        Assert.Equal(state, await ReadStateAsync());
+    }
+
+    /// <summary>The contents of Gitea, and its objects, with the status of Helm's records.</summary>
+    private async Task<string[]> ReadStateAsync()
+    {
+        var objects = await _site.KubectlAsync(
+            "-n",
+            LabGitea.Name,
+            "get",
+            "configmaps,secrets,pvc,services,deployments,statefulsets",
+            "-o",
+            "jsonpath={range .items[*]}{.kind}/{.metadata.name}:{.metadata.labels.status} {end}"
+        );
+        return [.. await Gitea.ListAsync(), .. objects.Split(' ')];
+    }
+
+    private async Task<ProgramResult> RunAsync(int exitCode, string line)
+    {
+        var result = await _site.RunAsync(line);
+        TestContext.Current.TestOutputHelper?.WriteLine($"{line}\n{result.Output}");
+        return result.AssertExitCode(exitCode);
+    }
+}
