@@ -53,8 +53,11 @@ public sealed record HistoryChange(string Part, string Name, ChangeType Change, 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsUndecoded { get; init; }
 
-    [JsonIgnore]
-    public bool IsHelmRecord => Origin.Revision is not null;
+    /// <summary>A record or a hook of Helm, which is not what the release deploys.</summary>
+[JsonIgnore]
+public bool IsOfHelm => IsHelmRecord || Origin.IsHook;
+
+internal bool IsHelmRecord => Origin.Revision is not null;
 
     internal ChangeOrigin Origin { get; init; } = ChangeOrigin.Unknown;
 

@@ -63,7 +63,7 @@ internal static class HistoryText
         var revisions = string.Join(" to ", new[] { helm.From, helm.To }.OfType<int>());
         var status = helm.Status is null or "deployed" ? "" : $" ({helm.Status})";
         var objects = entry
-            .Changes.Where(change => !change.IsHelmRecord)
+            .Changes.Where(change => !change.IsOfHelm)
             .GroupBy(change => change.Change)
             .Select(changes => Describe([.. changes]))
             .DefaultIfEmpty("no object changed");
