@@ -152,6 +152,36 @@ public sealed class RollbackObjectTests : RollbackCluster
         Assert.Equal("superseded deployed", await FieldAsync("secrets -l owner=helm", "..labels.status"));
     }
 
+    [Fact]
+    public async Task A_release_does_not_set_back_the_claim_of_another_application()
+    {
+        static string Mounting(string workload) =>
+            workload.Replace(
+                "containers:",
+                "volumes: [{name: data, persistentVolumeClaim: {claimName: shared}}], containers:",
+                StringComparison.Ordinal
+            );
+        await ApplyAsync(
+            "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: shared, namespace: shop}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}",
+            Mounting(Workload("Deployment", "neighbour", "other", "replicas: 0"))
+        );
+        await UpgradeAsync(Workload("Deployment", "web", "old"));
+        var before = (await Stage.BackUpAsync(Cancellation)).Json["id"];
+        await UpgradeAsync(Mounting(Workload("Deployment", "web", "new")));
+        await Stage.BackUpAsync(Cancellation);
+
+        var plan = (await RunAsync($"rollback release/web -n shop --from {before} --dry-run --json"))
+            .AssertExitCode(0)
+            .Json;
+
+        Assert.Empty(plan["claims"]!.AsArray());
+        Assert.DoesNotContain("shared", $"{plan["rollback"]}", StringComparison.Ordinal);
+        (await RunAsync("rollback release/web -n shop --from latest --yes")).AssertError(
+            1,
+            "shop/neighbour does not belong"
+        );
+    }
+
     private async Task UpgradeAsync(params string[] objects)
     {
         var chart = Stage.File("chart");

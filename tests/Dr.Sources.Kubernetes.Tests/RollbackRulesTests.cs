@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Restores;
@@ -39,6 +40,31 @@ public sealed class RollbackRulesTests
                 new("deployments.apps shop/neighbour", s_backup.AddHours(3), true, "other:1", "other:2")
             )
         );
+
+    [Fact]
+    public void A_renamed_workload_with_another_image_is_an_upgrade_of_its_claim()
+    {
+        static JsonObject Using(string image) =>
+            JsonNode
+                .Parse(
+                    $$"""
+                    {"apiVersion": "apps/v1", "kind": "Deployment", "spec": {"template": {"spec": {"containers": [{"image": "{{image}}"}],
+                      "volumes": [{"persistentVolumeClaim": {"claimName": "data"} }] } } } }
+                    """
+                )!
+                .AsObject();
+
+        var changes = ImageChanges.In(
+            [
+                new(s_web, Using("web:1"), null, true),
+                new(s_web, null, s_backup, true),
+                new(s_web with { Name = "server" }, Using("web:2"), s_backup, true),
+            ],
+            [new(ApiTypes.Claims, "shop", "data"), new(ApiTypes.Claims, "shop", "other")]
+        );
+
+        Assert.Equal([new("persistentvolumeclaims shop/data", s_backup, true, "web:1", "web:2")], changes);
+    }
 
     private static Exception? Check(params ImageChange[] changes)
     {

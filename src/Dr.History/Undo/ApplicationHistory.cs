@@ -1,6 +1,7 @@
 using Dr.Infrastructure.KubernetesApi;
 using Dr.LiveCluster.Workloads;
 using Dr.Sources.Kubernetes.Planning;
+using Dr.Sources.Kubernetes.Rollbacks;
 
 namespace Dr.History.Undo;
 
@@ -34,38 +35,24 @@ internal sealed class ApplicationHistory(Timeline timeline, string space, int or
         }
     }
 
-    /// <summary>Finds the stored changes that gave a workload other images, oldest first.</summary>
+    /// <summary>Finds the stored changes that gave a workload, or the users of a claim, other images.</summary>
     public async Task<List<ImageChange>> FindImageChangesAsync(
         StateDecoder decoder,
         CancellationToken cancellationToken
     )
     {
-        var workloads = _keys
-            .Select(key => timeline.Of(key).Where(state => state.Facts is not null).ToList())
-            .Where(states => states.Count > 1 && Workload.Types.Contains(states[0].Name.Type))
-            .ToList();
-        await decoder.DecodeAsync(timeline, [.. workloads.SelectMany(states => states)], cancellationToken);
-        return
-        [
-            .. from states in workloads
-            from pair in states.Zip(states.Skip(1))
-            let change = new ImageChange(
-                $"{pair.Second.Name}",
-                pair.Second.Time,
-                pair.Second.Order < order,
-                ImagesOf(pair.First),
-                ImagesOf(pair.Second)
-            )
-            where pair.Second.After is not null && change.Before != change.After
-            orderby pair.Second.Order
-            select change,
-        ];
-
-        string ImagesOf(ObjectState state)
-        {
-            var pod = decoder.Find(state).At("spec", "template", "spec");
-            var containers = pod.ListAt("initContainers").Concat(pod.ListAt("containers"));
-            return string.Join(", ", containers.Select(container => container.TextAt("image")).Distinct());
-        }
+        var workloads = _keys.FindAll(key => Workload.Types.Contains(timeline.Of(key)[0].Name.Type));
+        var states = workloads.SelectMany(timeline.Of).ToList();
+        await decoder.DecodeAsync(timeline, states.FindAll(state => state.Facts is not null), cancellationToken);
+        var versions = states
+            .OrderBy(state => state.Order)
+            .Select(state => new WorkloadVersion(
+                state.Name,
+                state.Facts is null ? null : decoder.Find(state),
+                state.After is null ? null : state.Time,
+                IsRestored: state.Order < order
+            ));
+        var claims = _keys.Select(key => timeline.Of(key)[0].Name).Where(name => name.Type == ApiTypes.Claims);
+        return ImageChanges.In([.. versions], claims);
     }
 }

@@ -53,6 +53,10 @@ internal sealed class RequestResolution(
             // If Dr has chosen the moment, an older state is better than a refusal.
             IsExactMoment = source.Request.IsExactMoment && request.State.Moment is not null,
             Lacking = [.. source.Request.Lacking, .. ClaimsWithoutObjects(request, source)],
+            // The newer changes are what a rollback takes back.
+            NewerChanges = request.Rollback is null
+                ? source.Request.NewerChanges
+                : new Dictionary<string, DateTimeOffset>(),
         };
         return (resolved, source with { Request = reach });
     }

@@ -28,9 +28,9 @@ public sealed record ResolvedObjects(IReadOnlyList<ResolvedObject> Objects)
     public bool ExcludesExport { get; init; }
 }
 
-/// <summary>A workload got other container images.</summary>
+/// <summary>A workload, or the users of a claim, got other container images.</summary>
 /// <param name="IsRestored">Whether the restored state has the change.</param>
-public sealed record ImageChange(string Workload, DateTimeOffset Time, bool IsRestored, string Before, string After);
+public sealed record ImageChange(string Subject, DateTimeOffset Time, bool IsRestored, string Before, string After);
 
 public sealed record Obstacle(string Message, string Hint);
 

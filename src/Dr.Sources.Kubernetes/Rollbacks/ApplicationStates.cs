@@ -19,7 +19,7 @@ internal sealed record ApplicationStates(
     IReadOnlyList<ServedObject> Later
 )
 {
-    /// <summary>The request without the objects of other applications.</summary>
+    /// <summary>The request, in which the objects of other applications are only context.</summary>
     public required ResolvedObjects Resolved { get; init; }
 
     /// <summary>All that was listed, also of other applications in the namespace.</summary>
@@ -64,7 +64,10 @@ internal sealed record ApplicationStates(
 
         // A rollback has saved only the members, and some of them have left the application since.
         var members = resolved.SavedIn is null ? scope.Members(candidates) : candidates;
-        var keys = members.Concat(scope.Members(listed)).Select(item => item.Key).ToHashSet();
+        var keys = members
+            .Concat(scope.Members(listed).Where(item => !IsBorrowed(item)))
+            .Select(item => item.Key)
+            .ToHashSet();
         var live = listed.Where(item => keys.Contains(item.Key)).ToDictionary(item => item.Key);
         var wanted = candidates
             .Where(item => keys.Contains(item.Key) && IsWritten(item, live))
@@ -74,19 +77,20 @@ internal sealed record ApplicationStates(
         {
             Listed = listed,
             AggregatedApis = unknown,
-            Resolved = resolved with { ExcludesExport = true, Objects = [.. resolved.Objects.SelectMany(Narrow)] },
+            Resolved = resolved with { ExcludesExport = true, Objects = [.. resolved.Objects.Select(Narrow)] },
         };
 
-        IEnumerable<ResolvedObject> Narrow(ResolvedObject item)
-        {
-            var name = stored[item].Name;
-            if (wanted.ContainsKey($"{name}") || item.Role > ObjectRole.Related)
-            {
-                return [item];
-            }
+        ResolvedObject Narrow(ResolvedObject item) =>
+            wanted.ContainsKey(stored[item].Key) || item.Role > ObjectRole.Related
+                ? item
+                : item with
+                {
+                    Role = ObjectRole.Context,
+                };
 
-            return keys.Contains($"{name}") || IsContext(name) ? [item with { Role = ObjectRole.Context }] : [];
-        }
+        // A claim that only the mistake has mounted has the data of another application.
+        bool IsBorrowed(ServedObject item) =>
+            item.Name.Type == ApiTypes.Claims && !scope.IsOfRelease(item) && decoded.Has(item.Name);
     }
 
     /// <summary>The record of the last revision of each Helm release.</summary>
@@ -117,9 +121,6 @@ internal sealed record ApplicationStates(
             ),
         ];
     }
-
-    private static bool IsContext(ObjectName name) =>
-        ObjectSelection.BringsAlong(name) || name.Type == ApiTypes.Secrets || name.Type == ApiTypes.Volumes;
 
     // A volume is decided with its claim. Its former reclaim policy could delete a disk that is retained now.
     private static bool IsWritten(ServedObject item, Dictionary<string, ServedObject> live)

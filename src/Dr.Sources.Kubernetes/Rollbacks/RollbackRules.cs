@@ -68,21 +68,24 @@ public static class RollbackRules
         }
 
         var resolved = plan.Inventory.RequiredObjects.Resolved!;
-        var workloads = resolved.Objects.Select(item => $"{item.Version.ToName()}").ToHashSet();
+        var members = resolved
+            .Objects.Where(item => item.Role <= ObjectRole.Related)
+            .Select(item => $"{item.Version.ToName()}")
+            .ToHashSet();
         var mismatches =
             from files in plan.Items
             where files is { Part: RestoreParts.Volumes, Moment: not null }
             from changes in resolved
                 .ImageChanges!.Where(change => change.IsRestored != (change.Time < files.Moment))
-                .GroupBy(change => change.Workload)
-            where workloads.Contains(changes.Key) && changes.First().Before != changes.Last().After
+                .GroupBy(change => change.Subject)
+            where members.Contains(changes.Key) && changes.First().Before != changes.Last().After
             orderby changes.First().Time
             select (files, changes.First());
         if (mismatches.ToList() is [var (item, first), ..])
         {
             throw Obstacles.Refusal(
                 request,
-                $"the files of {item.Name} are from {RestoreMoment.Text(item.Moment!.Value)}, and belong to another version: {first.Workload} went from {first.Before} to {first.After} at {RestoreMoment.Text(first.Time)}",
+                $"the files of {item.Name} are from {RestoreMoment.Text(item.Moment!.Value)}, and belong to another version: the images for {first.Subject} went from {first.Before} to {first.After} at {RestoreMoment.Text(first.Time)}",
                 $"choose a moment before that change with `dr-restore history namespace/{request.Namespace}`, or add --no-files"
             );
         }

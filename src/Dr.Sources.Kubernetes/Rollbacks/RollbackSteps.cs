@@ -21,6 +21,7 @@ internal static class RollbackSteps
     private static IEnumerable<RestoreStep> Expand(RestoreStep step, string undo) =>
         step.Id switch
         {
+            ObjectsSteps.Rehearse => [step with { Title = "skip the dry run, which the plan has made" }],
             ObjectsSteps.Workloads => [step, .. Stopping(undo)],
             ObjectsSteps.Claims => [step with { After = [ObjectsSteps.Rehearse], Needs = [PlanBarrier.Claimed] }],
             ObjectsSteps.Secrets or ObjectsSteps.Types => [step with { After = [.. step.After, Remove], Undo = undo }],

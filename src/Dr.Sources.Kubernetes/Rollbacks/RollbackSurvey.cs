@@ -128,11 +128,14 @@ internal sealed class RollbackSurvey(ApiClient client, TypeMatch types, Applicat
             .Live.Values.Where(item => item.Name.Type == ApiTypes.Claims)
             .Select(item => $"{item.Name.Namespace}/{item.Name.Name}")
             .ToHashSet();
-        foreach (var pod in pods.Others.Where(pod => ClaimUse.Any(pod.Content, claims)))
+        var workloads = states.Listed.Where(item =>
+            StopMark.AppliesTo(item.Name.Type) && !states.Live.ContainsKey(item.Key)
+        );
+        foreach (var other in workloads.Concat(pods.Others).Where(item => ClaimUse.Any(item.Content, claims)))
         {
             _obstacles.Add(
-                $"{pod.Key} does not belong to it, and uses one of its claims",
-                $"stop that pod, or roll back namespace/{pod.Name.Namespace}"
+                $"{other.Key} does not belong to it, and uses one of its claims",
+                $"roll back namespace/{other.Name.Namespace}, or add --no-files"
             );
         }
     }

@@ -23,6 +23,13 @@ public sealed record PlannedDatabase(IReadOnlyList<PlannedServer> Servers)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool MayFailOver { get; init; }
 
+    /// <summary>Its files were stored while it was stopped, but an earlier backup has logged in to it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HadLogin { get; init; }
+
+    [JsonIgnore]
+    public bool CanBeQueried => HadLogin || First.Database.Consistency == Consistency.Database;
+
     [JsonIgnore]
     public PlannedServer First => Servers[0];
 

@@ -109,7 +109,7 @@ internal sealed class DatabaseVerification(
                     servers.PodsOf(server).Count > 0 || (workloads.WantsPodFor(server.Claim) ?? AwaitsOperator(server))
                 )
                 .ToList();
-            if (expected.Count == 0 || database.First.Database.Consistency != Consistency.Database)
+            if (expected.Count == 0 || !database.CanBeQueried)
             {
                 Skip(
                     expected.Count == 0

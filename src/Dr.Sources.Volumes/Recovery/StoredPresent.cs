@@ -46,6 +46,22 @@ internal sealed record StoredPresent(IReadOnlyList<VolumeSnapshot> Snapshots)
         return source.With(manifest with { Sources = sources, Findings = [.. findings] });
     }
 
+    /// <summary>For an undo: the volumes whose files its rollback has replaced without storing them.</summary>
+    public static IEnumerable<RestoreItem> Lacking(string runs, RestorePlan plan)
+    {
+        if (plan.Inventory.Rollback?.Undoes is not { } run)
+        {
+            return [];
+        }
+
+        var (folder, undone) = RunFolder.Find(runs, run);
+        using var journal = folder.OpenJournal(run);
+        var hasExchanged = journal.Earlier.Any(entry =>
+            entry.Step.Split('@')[0] is VolumesSteps.Place or VolumesSteps.Fill
+        );
+        return hasExchanged ? UnstoredFiles.RowsAfter(undone) : [];
+    }
+
     private static IReadOnlyList<VolumeSnapshot> Read(string runs, RunId run)
     {
         var (folder, plan) = RunFolder.Find(runs, run);

@@ -144,7 +144,7 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
     }
 
     public IEnumerable<RestoreItem> Items(RestorePlan plan, RestoreSource source) =>
-        VolumeItems.Plan(plan, (RestoreSource.FromPoint)source);
+        [.. VolumeItems.Plan(plan, (RestoreSource.FromPoint)source), .. StoredPresent.Lacking(setup.RunsFolder, plan)];
 
     public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) => VolumeItems.Rows(plan, report);
 

@@ -4,6 +4,7 @@ using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Restores;
 using Dr.Modules.Sources;
 using Dr.Recovery;
+using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Capture;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Format;
@@ -55,6 +56,11 @@ internal sealed class VolumesRollbackPlanner(VolumeTools tools, RestoreSetup set
         {
             RequireFiles(plan, protectedClaims);
             RequireWholeDatabases(plan, VolumesFacts.Of(source.Point.Manifest));
+            plan = plan with { Notices = [.. plan.Notices, .. UnstoredFiles.WarningsOf(plan)] };
+        }
+        else
+        {
+            plan = WithLogins(plan, RunFolder.Find(setup.RunsFolder, plan.Inventory.Rollback!.Undoes!.Value).Plan);
         }
 
         RequireStorable(plan, cluster, protectedClaims);
@@ -62,6 +68,24 @@ internal sealed class VolumesRollbackPlanner(VolumeTools tools, RestoreSetup set
         return VolumesRollbackSteps.Add(
             plan.Volumes is null ? plan : await InspectNodesAsync(plan, cluster, cancellationToken)
         );
+    }
+
+    private static RestorePlan WithLogins(RestorePlan plan, RestorePlan undone)
+    {
+        if (plan.Volumes is not { } volumes)
+        {
+            return plan;
+        }
+
+        var queried =
+            undone.Volumes?.Databases.Where(database => database.CanBeQueried).Select(database => database.Name) ?? [];
+        var databases = volumes.Databases.Select(database =>
+            database with
+            {
+                HadLogin = queried.Contains(database.Name),
+            }
+        );
+        return plan with { Volumes = volumes with { Databases = [.. databases] } };
     }
 
     // By uid, because dr.yaml may describe another cluster than the target.

@@ -44,6 +44,21 @@ public sealed class RollbackFilesTests(SharedApiServer servers) : IAsyncLifetime
     }
 
     [Fact, Slow]
+    public async Task The_files_of_a_volume_without_a_claim_are_named_as_not_stored_and_not_undone()
+    {
+        await _lab.BackUpAsync();
+        await _lab.ShellAsync("echo newer >data/text");
+        _app.Binding = ClaimBinding.Reattach;
+
+        await RollBackAsync(0);
+
+        await _lab.ShellAsync("grep 'ONLY copy' state/runs/*/report.json && grep newer data.before-*/text");
+        _app.Claims = [];
+        _app.LaterClaims = ["data"];
+        await UndoAsync(3);
+    }
+
+    [Fact, Slow]
     public async Task Emptied_and_deleted_directories_are_rolled_back_and_the_undo_raises_no_alarm()
     {
         await _lab.AddAsync("gone");

@@ -23,6 +23,8 @@ internal sealed class ScriptedApplication : ISourceModule, IRestorePart
     /// <summary>Null for that of the claims.</summary>
     public string? Namespace { get; set; }
 
+    public ClaimBinding Binding { get; set; }
+
     public RunId? Undoes { get; set; }
 
     /// <summary>Of the last plan.</summary>
@@ -85,7 +87,7 @@ internal sealed class ScriptedApplication : ISourceModule, IRestorePart
     private async Task<PlannedClaim> PlanClaimAsync(string claim)
     {
         var volume = await Lab.KubectlAsync($"get pv {Lab.Space}-{claim} -o json --ignore-not-found");
-        return new($"{Lab.Space}/{claim}", $"{Lab.Space}/{claim}", ClaimBinding.Exists, $"{Lab.Space}-{claim}")
+        return new($"{Lab.Space}/{claim}", $"{Lab.Space}/{claim}", Binding, $"{Lab.Space}-{claim}")
         {
             Content = volume.Length == 0 ? null : JsonNode.Parse(volume)!.AsObject(),
         };

@@ -1,0 +1,63 @@
+using System.Text.Json.Nodes;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Sources.Kubernetes.Planning;
+using Dr.Sources.Kubernetes.Recovery;
+
+namespace Dr.Sources.Kubernetes.Rollbacks;
+
+/// <param name="Content">Null if the change has deleted it.</param>
+/// <param name="Time">Of the change; null if it was read from a point.</param>
+/// <param name="IsRestored">Whether the restored state has the change.</param>
+public sealed record WorkloadVersion(ObjectName Name, JsonObject? Content, DateTimeOffset? Time, bool IsRestored);
+
+/// <summary>Finds the upgrades in the history of workloads. Pure.</summary>
+public static class ImageChanges
+{
+    /// <summary>Those of each workload, and those of the users of each claim, because an upgrade may rename a workload.</summary>
+    /// <param name="versions">Oldest first.</param>
+    public static List<ImageChange> In(IReadOnlyList<WorkloadVersion> versions, IEnumerable<ObjectName> claims) =>
+        [
+            .. versions.GroupBy(version => version.Name).SelectMany(same => Follow(same.Key, same)),
+            .. claims.SelectMany(claim =>
+                Follow(
+                    claim,
+                    versions.Select(version => Uses(version, claim) ? version : version with { Content = null })
+                )
+            ),
+        ];
+
+    private static IEnumerable<ImageChange> Follow(ObjectName subject, IEnumerable<WorkloadVersion> versions)
+    {
+        var current = new Dictionary<ObjectName, JsonObject?>();
+        var before = "";
+        foreach (var version in versions)
+        {
+            current[version.Name] = version.Content;
+            var after = string.Join(", ", current.Values.SelectMany(ImagesOf).Distinct().Order(StringComparer.Ordinal));
+            if (after.Length == 0)
+            {
+                continue;
+            }
+
+            if (version.Time is { } time && before.Length > 0 && after != before)
+            {
+                yield return new($"{subject}", time, version.IsRestored, before, after);
+            }
+
+            before = after;
+        }
+    }
+
+    private static bool Uses(WorkloadVersion version, ObjectName claim) =>
+        version.Content is not null
+        && version.Name.Namespace == claim.Namespace
+        && ClaimUse.NamesAndPrefixesIn(version.Content).Intersect(ClaimUse.NameAndPrefixOf(claim.Name)).Any();
+
+    private static IEnumerable<string?> ImagesOf(JsonObject? workload)
+    {
+        var pod = workload.At("spec", "template", "spec");
+        return pod.ListAt("initContainers")
+            .Concat(pod.ListAt("containers"))
+            .Select(container => container.TextAt("image"));
+    }
+}
