@@ -1,6 +1,5 @@
 using Dr.EndToEnd.Tests.Kit;
 using Dr.EndToEnd.Tests.Kit.Runbooks;
-using Dr.LiveCluster.Workloads;
 using Dr.Segments;
 using Dr.Testing;
 

@@ -66,6 +66,20 @@ public sealed class RollbackRulesTests
         Assert.Equal([new("persistentvolumeclaims shop/data", s_backup, true, "web:1", "web:2")], changes);
     }
 
+    [Fact]
+    public void Without_stored_changes_the_manager_of_the_image_dates_an_upgrade()
+    {
+        var workload = JsonNode.Parse(
+            """
+            {"metadata": {"managedFields": [
+              {"time": "2027-01-01T02:00:00Z", "fieldsV1": {"f:spec": {"f:image": {}}}},
+              {"time": "2027-01-01T03:00:00Z", "fieldsV1": {"f:spec": {"f:replicas": {}}}}]}}
+            """
+        );
+
+        Assert.Equal(s_backup, ImageChanges.LastWriteOf(workload!.AsObject()));
+    }
+
     private static Exception? Check(params ImageChange[] changes)
     {
         var point = RecoveryPointId.Parse("20270101T020000Z-7f3a9c");

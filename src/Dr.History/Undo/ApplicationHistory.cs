@@ -1,7 +1,9 @@
 using Dr.Infrastructure.KubernetesApi;
 using Dr.LiveCluster.Workloads;
+using Dr.Modules.Restores;
 using Dr.Sources.Kubernetes.Planning;
 using Dr.Sources.Kubernetes.Rollbacks;
+using Dr.Sources.Volumes.Format;
 
 namespace Dr.History.Undo;
 
@@ -19,6 +21,15 @@ internal sealed class ApplicationHistory(Timeline timeline, string space, int or
     /// <summary>By its name, because its labels may be encrypted.</summary>
     public static bool IsHelmRecord(ObjectState state) =>
         state.Name.Name.StartsWith("sh.helm.release.", StringComparison.Ordinal);
+
+    /// <summary>Whether its files were copied before the point's objects, so that an upgrade may have come between them.</summary>
+    public static bool HasEarlierFiles(Rollback? request, RestoreSource.FromPoint source) =>
+        request is { WithFiles: true }
+        && VolumesFacts
+            .Of(source.Point.Manifest)
+            .Snapshots.Any(snapshot =>
+                snapshot.Name.Split('/')[0] == request.Namespace && snapshot.CapturedAt < source.Point.StartedAt
+            );
 
     /// <summary>Gives the choice exactly the objects that existed then. The others are no loss.</summary>
     public void Restrict(ObjectChoice choice)
@@ -49,10 +60,18 @@ internal sealed class ApplicationHistory(Timeline timeline, string space, int or
             .Select(state => new WorkloadVersion(
                 state.Name,
                 state.Facts is null ? null : decoder.Find(state),
-                state.After is null ? null : state.Time,
+                TimeOf(state),
                 IsRestored: state.Order < order
             ));
         var claims = _keys.Select(key => timeline.Of(key)[0].Name).Where(name => name.Type == ApiTypes.Claims);
         return ImageChanges.In([.. versions], claims);
+
+        DateTimeOffset? TimeOf(ObjectState state) =>
+            state switch
+            {
+                { After: not null } => state.Time,
+                { Order: > 0, Facts: not null } => ImageChanges.LastWriteOf(decoder.Find(state)),
+                _ => null,
+            };
     }
 }

@@ -14,6 +14,9 @@ internal sealed class NamedStateReader(
     Func<HistoryInterval, CancellationToken, Task> prependAsync
 )
 {
+    /// <summary>Whether the interval before the point is read in any case.</summary>
+    public bool ReadsEarlier { get; init; }
+
     // What was deleted after the named state is needed only to account for it.
     public async Task ReadAsync(RestoreSource.FromPoint source, bool isCopy, CancellationToken cancellationToken)
     {
@@ -46,7 +49,7 @@ internal sealed class NamedStateReader(
         {
             if (
                 !isCopy
-                && source.At - source.Point.StartedAt <= MistakeSearch.Recent
+                && (ReadsEarlier || source.At - source.Point.StartedAt <= MistakeSearch.Recent)
                 && await history.IntervalBeforeAsync(RestoreParts.Etcd, source.Point, cancellationToken) is { } earlier
             )
             {

@@ -153,11 +153,11 @@ public sealed class ObjectResolution : IDisposable
         var end = source.Replays.GetValueOrDefault(RestoreParts.Etcd)?.End;
         if (isNamed)
         {
-            await new NamedStateReader(_history, _reader, _unread, PrependAsync).ReadAsync(
-                source,
-                IsCopy,
-                cancellationToken
-            );
+            var reader = new NamedStateReader(_history, _reader, _unread, PrependAsync)
+            {
+                ReadsEarlier = ApplicationHistory.HasEarlierFiles(_request.Rollback, source),
+            };
+            await reader.ReadAsync(source, IsCopy, cancellationToken);
             var order = _timeline!.OrderAfter(end, source.Point.Id);
             await WidenAsync(
                 _timeline.Removals.Where(removal => removal.Order >= order && removal.Facts.Items.Count > 0),

@@ -9,7 +9,6 @@ using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
-using Dr.Segments;
 using Dr.Sources.Kubernetes.Recovery;
 using Dr.Sources.Kubernetes.Rollbacks;
 using Dr.Sources.Volumes.Format;

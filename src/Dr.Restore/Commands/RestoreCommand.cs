@@ -11,7 +11,6 @@ using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Restore.Views;
-using Dr.Segments;
 
 namespace Dr.Restore.Commands;
 

@@ -12,7 +12,7 @@ internal sealed class ControllerCheck(ApiClient client, TypeMatch types, Rollbac
 {
     private const string Argo = "argoproj.io";
 
-    /// <summary>Whether it tells Flux or Argo CD what to deploy. Its stored version would end their suspension.</summary>
+    /// <summary>Whether it defines what Flux or Argo CD deploys. Its stored version would end their suspension.</summary>
     public static bool IsDeployer(ResourceType type) =>
         type
             is { Group: Argo, Kind: "Application" }

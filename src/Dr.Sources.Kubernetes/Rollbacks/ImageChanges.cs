@@ -6,7 +6,7 @@ using Dr.Sources.Kubernetes.Recovery;
 namespace Dr.Sources.Kubernetes.Rollbacks;
 
 /// <param name="Content">Null if the change has deleted it.</param>
-/// <param name="Time">Of the change; null if it was read from a point.</param>
+/// <param name="Time">Of the change; null if that is not known.</param>
 /// <param name="IsRestored">Whether the restored state has the change.</param>
 public sealed record WorkloadVersion(ObjectName Name, JsonObject? Content, DateTimeOffset? Time, bool IsRestored);
 
@@ -25,6 +25,13 @@ public static class ImageChanges
                 )
             ),
         ];
+
+    /// <summary>When a manager of its images last changed a workload. Without stored changes, that dates an upgrade.</summary>
+    public static DateTimeOffset? LastWriteOf(JsonObject? workload) =>
+        workload
+            .ListAt("metadata", "managedFields")
+            .Where(entry => $"{entry.At("fieldsV1")}".Contains("\"f:image\"", StringComparison.Ordinal))
+            .Max(entry => entry.TimeAt("time"));
 
     private static IEnumerable<ImageChange> Follow(ObjectName subject, IEnumerable<WorkloadVersion> versions)
     {

@@ -37,7 +37,7 @@ internal sealed class LeftoversAction(TargetCluster target, RestoreSource source
             return
             [
                 .. states.Later.Where(item =>
-                    !known.Contains(item.Key) && !known.Contains(ClaimOf(item)) && !LaterObjects.IsRecord(item.Name)
+                    !known.Contains(item.Key) && !known.Contains(ClaimOf(item)) && !RemovalRules.IsRecord(item.Name)
                 ),
             ];
         }
@@ -57,6 +57,6 @@ internal sealed class LeftoversAction(TargetCluster target, RestoreSource source
             $"the restored state lacks it, but it {(IsEnding(item) ? "is still being deleted" : "exists")}",
             item.Name.Type == ApiTypes.Claims
                 ? "its present files may not be stored; check them, and the pods that hold it, before you delete it"
-                : $"find out what has created it or holds it, then run {LaterObjects.DeleteCommand(item.Name)}"
+                : $"find out what has created it or holds it, then run {RemovalRules.DeleteCommand(item.Name)}"
         );
 }

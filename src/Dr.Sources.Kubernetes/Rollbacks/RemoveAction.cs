@@ -95,8 +95,7 @@ internal sealed class RemoveAction(TargetCluster target, ReplacedObjects replace
         {
             var path = $"{name.Namespace}/{name.Name}";
             return context.Plan.LaterClaims!.Any(later => later.Name == path && later.IsStored)
-                && context.Facts<StoredClaims>(StoredClaims.Step).Volumes.GetValueOrDefault(path) == volume
-                && !File.Exists(StopAction.RestartFileIn(context.Folder));
+                && context.Facts<StoredClaims>(StoredClaims.Step).Volumes.GetValueOrDefault(path) == volume;
         }
 
         if (name.Type != ApiTypes.Volumes || live.At("spec", "claimRef") is not { } reference)

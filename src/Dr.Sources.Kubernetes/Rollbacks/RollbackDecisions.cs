@@ -11,7 +11,7 @@ using Dr.Sources.Kubernetes.Trees;
 
 namespace Dr.Sources.Kubernetes.Rollbacks;
 
-/// <summary>What the plan of a rollback tells the user about its objects. Pure.</summary>
+/// <summary>What the plan of a rollback says about its objects. Pure.</summary>
 internal static class RollbackDecisions
 {
     public static IEnumerable<Decision> Of(ApplicationStates states, RollbackChanges changes)
@@ -109,7 +109,7 @@ internal static class RollbackDecisions
         where
             item.ToName().Type == ApiTypes.Claims
             && plan.LaterClaims!.Contains(new LaterClaim($"{item.Namespace}/{item.Name}") { IsStored = false })
-        let reason = $"it was created later, but stays because its files are not stored; to discard them, run {LaterObjects.DeleteCommand(item.ToName())}"
+        let reason = $"it was created later, but stays because its files are not stored; to discard them, run {RemovalRules.DeleteCommand(item.ToName())}"
         select RestoreItem
             .Kept(RestoreParts.Objects, $"{item}", reason)
             .Require(!plan.Inventory.Rollback!.WithFiles, reason);

@@ -89,7 +89,7 @@ internal sealed class RollbackSurvey(ApiClient client, TypeMatch types, Applicat
 
     private async Task<List<RestoreItem>> FindKeptAsync(RestoreSource source, CancellationToken cancellationToken)
     {
-        var later = new LaterObjects(client, types, states, plan);
+        var later = new RemovalRules(client, types, states, plan);
         var storedAt = _request.Undoes is null ? source.Origin.At ?? source.CapturedAt : null;
         var rows = new List<RestoreItem?>();
         foreach (var item in states.Later)

@@ -22,9 +22,6 @@ internal sealed class StopAction(TargetCluster target) : IStepAction
 
     public bool RerunOnResume => true;
 
-    /// <summary>Exists if the application has run again between two processes of the run, so that its stored files may be outdated.</summary>
-    public static string RestartFileIn(string folder) => Path.Combine(folder, "restarted");
-
     /// <exception cref="LeaseHeldException">Another rollback has stopped the workload, and has not ended.</exception>
     public static void RefuseOtherRun(RestorePlan plan, ObjectName name, JsonObject live)
     {
@@ -43,19 +40,17 @@ internal sealed class StopAction(TargetCluster target) : IStepAction
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
+        using var client = await target.ConnectAsync(cancellationToken);
+        await RestartCheck.RunAsync(client, context, cancellationToken);
         if (context.HadStarted(ObjectsSteps.Load))
         {
             return context.Before!;
         }
 
         var changes = RollbackChanges.Of(context);
-        using var client = await target.ConnectAsync(cancellationToken);
-        var pods = await ReadPodsAsync(client, context, cancellationToken);
-        if (context.HadEnded(Name) && pods.Own.Count > 0)
-        {
-            await File.WriteAllTextAsync(RestartFileIn(context.Folder), "", cancellationToken);
-        }
 
+        var pods = await ReadPodsAsync(client, context, cancellationToken);
+        var generations = new Dictionary<string, long>();
         foreach (var workload in changes.Stopped)
         {
             var name = workload.ToName();
@@ -63,15 +58,23 @@ internal sealed class StopAction(TargetCluster target) : IStepAction
             {
                 RefuseOtherRun(context.Plan, name, live);
                 var patch = StopMark.PatchOf(name.Type, live, context.Plan.Run, changes.Deleted.Contains(workload));
-                await client.MergeAsync(name, ObjectWriter.Bytes(patch), new() { Existing = live }, cancellationToken);
+                var stopped = await client.MergeAsync(
+                    name,
+                    ObjectWriter.Bytes(patch),
+                    new() { Existing = live },
+                    cancellationToken
+                );
+                generations[workload.Uid] = (long?)stopped.ToJson().At("metadata", "generation") ?? 0;
             }
         }
 
         await RemoveAction.UnlinkAsync(client, changes, cancellationToken);
         var grace = pods.Own.Max(pod => (long?)pod.Pod.Content.At("spec", "terminationGracePeriodSeconds")) ?? 0;
         await AwaitAsync(client, context, s_timeout + TimeSpan.FromSeconds(grace), cancellationToken);
-        return StepOutcome.Of(
-            $"{HumanText.Count(changes.Stopped.Count, "workload")} and {HumanText.Count(pods.Own.Count, "pod")} stopped"
+        return StepOutcome.With(
+            $"{HumanText.Count(changes.Stopped.Count, "workload")} and {HumanText.Count(pods.Own.Count, "pod")} stopped",
+            new StoppedGenerations(generations),
+            []
         );
     }
 

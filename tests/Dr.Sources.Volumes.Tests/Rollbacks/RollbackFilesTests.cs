@@ -1,5 +1,6 @@
 using Dr.Errors;
 using Dr.Findings;
+using Dr.Modules.Restores;
 using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Tests.Databases;
 using Dr.Stores;

@@ -10,8 +10,8 @@ using Dr.Sources.Kubernetes.Selection;
 
 namespace Dr.Sources.Kubernetes.Rollbacks;
 
-/// <summary>Decides which of the objects that the restored state lacks must stay, because no undo could bring back what goes with them.</summary>
-internal sealed class LaterObjects(ApiClient client, TypeMatch types, ApplicationStates states, RestorePlan plan)
+/// <summary>Decides which of the objects that the restored state lacks must stay, because no undo could restore what goes with them.</summary>
+internal sealed class RemovalRules(ApiClient client, TypeMatch types, ApplicationStates states, RestorePlan plan)
 {
     /// <summary>Whether it is a backup or the record of an operation, which does not change how the application works.</summary>
     public static bool IsRecord(ObjectName name) =>
