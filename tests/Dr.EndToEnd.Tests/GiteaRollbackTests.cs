@@ -67,6 +67,11 @@ public sealed class GiteaRollbackTests : IAsyncDisposable
         var bad = await ReadStateAsync();
         await _site.KillAfterAsync($"{rollback} --yes", "volumes/place");
 
+        // Two changes look like a start and a stop, and run no version on the wrong files.
+        await _site.KubectlAsync("-n", "gitea", "rollout", "pause", "deploy/gitea");
+        await _site.KubectlAsync("-n", "gitea", "rollout", "resume", "deploy/gitea");
+        (await _site.RunAsync($"dr-restore resume {_site.NewestRun}")).AssertError(1, "after the files were exchanged");
+
         await RunAsync(
             0,
             $"dr-restore rollback namespace/gitea --from {_site.NewestRun} --kubeconfig admin.conf --yes"
