@@ -52,6 +52,7 @@ public sealed class StoredNameTests
             .SetValue(document, new Dictionary<string, object>());
         var value =
             section == typeof(bool) ? true
+            : section == typeof(string) ? "text"
             : section.IsInterface ? Array.CreateInstance(section.GenericTypeArguments[0], 0)
             : RuntimeHelpers.GetUninitializedObject(section);
 
@@ -59,6 +60,9 @@ public sealed class StoredNameTests
 
         Assert.Equal([JsonNamingPolicy.CamelCase.ConvertName(setter.Name[4..])], ((Sectioned)document).SectionNames);
         var read = setter.DeclaringType!.GetMethod($"g{setter.Name[1..]}", [owner])!.Invoke(null, [document]);
-        Assert.True(read is true || ReferenceEquals(value, read), setter.Name);
+        Assert.True(
+            read is true || ReferenceEquals(value, read) || (section.IsValueType && Equals(value, read)),
+            setter.Name
+        );
     }
 }

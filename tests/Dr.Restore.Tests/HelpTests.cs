@@ -17,6 +17,7 @@ public sealed class HelpTests : IDisposable
             "diff",
             "history",
             "restore",
+            "rollback",
             "verify",
             "fetch",
             "inventory",

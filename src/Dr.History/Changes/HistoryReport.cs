@@ -54,10 +54,10 @@ public sealed record HistoryChange(string Part, string Name, ChangeType Change, 
     public bool IsUndecoded { get; init; }
 
     /// <summary>A record or a hook of Helm, which is not what the release deploys.</summary>
-[JsonIgnore]
-public bool IsOfHelm => IsHelmRecord || Origin.IsHook;
+    [JsonIgnore]
+    public bool IsOfHelm => IsHelmRecord || Origin.IsHook;
 
-internal bool IsHelmRecord => Origin.Revision is not null;
+    internal bool IsHelmRecord => Origin.Revision is not null;
 
     internal ChangeOrigin Origin { get; init; } = ChangeOrigin.Unknown;
 

@@ -1,3 +1,4 @@
+using Dr.Modules.Restores;
 using Dr.Segments;
 using Dr.Sources.Kubernetes.Planning;
 
@@ -23,12 +24,12 @@ internal sealed record SideEffect(ObjectState Change, ObjectState? Before, Objec
         var option = Start.After is { } after ? $"--at-revision {after}" : $"--from {Start.Interval.Start.Point.Id}";
         if (Start.Facts?.Record?.Release.Split('/') is [var space, var release])
         {
-            return $"`dr-restore rollback release/{release} -n {space} {option}` undoes that";
+            return $"`{new Rollback(space, release).CommandFor(option)}` undoes that";
         }
 
         if (Change.Name.Namespace is not null)
         {
-            return $"`dr-restore rollback namespace/{Change.Space} {option}` undoes that";
+            return $"`{new Rollback(Change.Name.Namespace).CommandFor(option)}` undoes that";
         }
 
         return Before is null

@@ -18,7 +18,10 @@ public sealed record Rollback(string Namespace, string? Release = null)
     public IReadOnlyList<string> Options { get; init; } = [];
 
     /// <summary>The command that returns to the state before a run.</summary>
-    public string UndoOf(RunId run) => string.Join(' ', [$"dr-restore rollback {this} --from {run}", .. Options]);
+    public string UndoOf(RunId run) => CommandFor($"--from {run}");
+
+    /// <param name="state">The options that name it.</param>
+    public string CommandFor(string? state) => string.Join(' ', [$"dr-restore rollback {this} {state}", .. Options]);
 
     public override string ToString() =>
         Release is null ? $"namespace/{Namespace}" : $"release/{Release} -n {Namespace}";

@@ -169,7 +169,7 @@ internal sealed class RollbackCommand : DrCommand
             throw new DrException(
                 ErrorCode.Usage,
                 $"cannot roll back '{text}': {exception.Message}",
-                "write namespace/NAME, or release/NAME -n NAMESPACE; `dr-restore restore --overwrite` sets single objects back"
+                "write namespace/NAME, or release/NAME -n NAMESPACE; `dr-restore restore WHAT --overwrite` sets single objects back"
             );
         }
     }

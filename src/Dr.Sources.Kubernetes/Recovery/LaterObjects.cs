@@ -124,7 +124,7 @@ internal sealed class LaterObjects(
     private RestoreItem RowOf(ServedObject item, string name)
     {
         var nextStep = item.Name.Namespace is { } space
-            ? $"`dr-restore rollback namespace/{space} {inventory.NamedState}` removes it"
+            ? $"`{new Rollback(space).CommandFor(inventory.NamedState)}` removes it"
             : "if it is not wanted, delete it with kubectl";
         var reason = $"the restored state does not have it, and `restore` deletes nothing; {nextStep}";
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Restores;
 using Dr.Sources.Kubernetes.Model;
 
 namespace Dr.Sources.Kubernetes.Recovery;
@@ -51,6 +52,6 @@ internal sealed class NewerReleases(ApiClient client, string? namedState)
             $"Helm keeps using its revision {newest}, which is newer than the restored revision {restored}",
             namedState is null
                 ? $"to make the restored one current, run `helm rollback {name} {restored} -n {space}`"
-                : $"to set the release back with its data, run `dr-restore rollback release/{name} -n {space} {namedState}`"
+                : $"to set the release back with its data, run `{new Rollback(space, name).CommandFor(namedState)}`"
         );
 }

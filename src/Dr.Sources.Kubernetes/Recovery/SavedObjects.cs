@@ -13,7 +13,7 @@ public static class SavedObjects
 {
     internal const string Part = "rollback";
 
-    private const string FileName = "objects.jsonl";
+    private const string FileName = "present.jsonl";
 
     /// <summary>Where a run has them.</summary>
     public static string FileIn(string folder) => Path.Combine(folder, "replaced", Part, $"{FileName}.zst.age");

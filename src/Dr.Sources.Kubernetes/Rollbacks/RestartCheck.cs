@@ -40,7 +40,7 @@ internal static class RestartCheck
             throw new DrException(
                 ErrorCode.Failed,
                 $"{await File.ReadAllTextAsync(record, cancellationToken)} was started after the files were exchanged, so they may be those of the newer version again",
-                "this run cannot continue: undo it, and start a new rollback"
+                "undo this run and start a new rollback, because every resume ends here"
             );
         }
     }

@@ -20,7 +20,7 @@ public static class RollbackRules
             throw Obstacles.Refusal(
                 request,
                 $"the objects and Secrets of point {source.Point.Id} cannot be read from etcd's data{(cause is null ? "" : $": {cause.Message}")}",
-                cause?.Hint ?? "`dr-restore restore --overwrite` sets objects back from the export"
+                cause?.Hint ?? "`dr-restore restore WHAT --overwrite` sets objects back from the export"
             );
         }
 
@@ -34,7 +34,7 @@ public static class RollbackRules
         {
             obstacles.Add(
                 $"{loss.Name}: {loss.Reason}",
-                "`dr-restore restore --overwrite` sets the other objects back"
+                "`dr-restore restore WHAT --overwrite` sets the other objects back"
             );
         }
 

@@ -69,7 +69,7 @@ internal sealed class RollbackSurvey(ApiClient client, TypeMatch types, Applicat
     private IEnumerable<RestoreItem> AggregatedApis(RestoreSource source)
     {
         const string Reason =
-            "etcd does not hold the objects of this aggregated API, so they are not set back; `dr-restore restore --overwrite` takes them from the export";
+            "etcd does not hold the objects of this aggregated API, so they are not set back; `dr-restore restore WHAT --overwrite` takes them from the export";
         return states
             .AggregatedApis.Union(RecordedObjects.OutsideEtcd(source))
             .Select(api =>
