@@ -129,14 +129,17 @@ public sealed class ReleasedInterfaceTests
     }
 
     // The references of a schema start at its own root, which is lost once it becomes part of another one.
-    private static JsonNode? Inlined(JsonNode? node) =>
+    private static JsonNode? Inlined(JsonNode? node, params string[] followed) =>
         node switch
         {
+            // A type may contain itself.
+            JsonObject fields when fields["$ref"] is JsonValue path && followed.Contains($"{path}") => new JsonObject(),
             JsonObject fields when fields["$ref"] is JsonValue path => Inlined(
-                $"{path}".Split('/').Skip(1).Aggregate(node.Root, (parent, name) => parent[name]!)
+                $"{path}".Split('/').Skip(1).Aggregate(node.Root, (parent, name) => parent[name]!),
+                [.. followed, $"{path}"]
             ),
             JsonObject fields => new JsonObject(
-                fields.Select(field => KeyValuePair.Create(field.Key, Inlined(field.Value)))
+                fields.Select(field => KeyValuePair.Create(field.Key, Inlined(field.Value, followed)))
             ),
             _ => node?.DeepClone(),
         };
