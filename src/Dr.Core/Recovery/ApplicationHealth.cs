@@ -1,5 +1,3 @@
-using Dr.Segments;
-
 namespace Dr.Recovery;
 
 /// <summary>Whether the restored application works, or the result of one check of it.</summary>
@@ -14,7 +12,8 @@ public sealed record ApplicationHealth(ApplicationState State, string? Reason = 
         {
             ApplicationState.DoesNotWork => $"the application does not work: {Reason}",
             ApplicationState.NotChecked => $"the application is not known to work: {Reason}",
-            _ when FilesAsOf is { } time => $"the application works, with the files of {RestoreMoment.Text(time)}",
+            _ when FilesAsOf is { } time =>
+                $"the application works, with the files of {time.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}",
             _ => "the application works",
         };
 }

@@ -38,7 +38,7 @@ public sealed record RestoreSetup(
     public IReadOnlyList<ImageSearch> ImageSearches { get; init; } = [];
 
     /// <summary>What a backup of a cluster needs, with write access to its store. Null if the program makes no rollback.</summary>
-    public Func<ClusterName, Sources.SourceContext>? OpenBackup { get; init; }
+    public Func<ClusterName, IBackupContext>? OpenBackup { get; init; }
 
     /// <summary>With the user's choices as a plan has recorded them. A resume has no options.</summary>
     public RestoreSetup For(RestorePlan plan) => this with { Accepted = plan.Accepted, Kind = plan.Kind };

@@ -1,4 +1,5 @@
 using Dr.Manifests;
+using Dr.Modules.Restores;
 using Dr.Modules.Sandboxes;
 using Dr.Randomness;
 using Dr.Runs;
@@ -17,7 +18,7 @@ public sealed record SourceContext(
     IRandomSource Random,
     Func<string, string?> Variable,
     IProgress<RunEvent> Progress
-)
+) : IBackupContext
 {
     /// <summary>Bytes a second that the store takes; null if unlimited.</summary>
     public long? Bandwidth { get; init; }

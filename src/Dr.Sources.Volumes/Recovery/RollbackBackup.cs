@@ -93,7 +93,7 @@ internal sealed class RollbackBackup(VolumeTools tools, RestoreSetup setup, Targ
 
     private SourceContext ContextOf(StepContext context, BackupScope scope, List<string> pods)
     {
-        var backup = setup.OpenBackup!(context.Plan.Inventory.Cluster);
+        var backup = (SourceContext)setup.OpenBackup!(context.Plan.Inventory.Cluster);
         return backup with
         {
             Configured =

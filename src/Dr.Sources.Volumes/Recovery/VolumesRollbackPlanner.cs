@@ -36,7 +36,7 @@ internal sealed class VolumesRollbackPlanner(VolumeTools tools, RestoreSetup set
             return plan;
         }
 
-        var backup = setup.OpenBackup!(plan.Inventory.Cluster);
+        var backup = (SourceContext)setup.OpenBackup!(plan.Inventory.Cluster);
         var cluster = await api.ReadClusterAsync(cancellationToken);
         var protectedClaims = await ListProtectedAsync(backup, cluster, cancellationToken);
         plan = plan with
