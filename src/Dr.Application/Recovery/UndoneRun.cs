@@ -37,7 +37,7 @@ internal static class UndoneRun
         }
     }
 
-    /// <exception cref="DrException">Its undo has begun, so its journal no longer describes the application.</exception>
+    /// <exception cref="DrException">Its undo has started, so its journal no longer describes the application.</exception>
     public static void RefuseResume(RunId run, RunFolder folder)
     {
         if (File.Exists(MarkerIn(folder)))

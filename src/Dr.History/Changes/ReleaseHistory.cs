@@ -80,7 +80,7 @@ internal sealed class ReleaseHistory(List<HistoryChange> changes)
     private bool IsFollowedByRestore(int index) =>
         changes.Skip(index).FirstOrDefault(change => !change.Origin.IsEncrypted) is { Origin.IsRestored: true };
 
-    // An upgrade that drops objects goes on to change the previous record.
+    // An upgrade that drops objects continues to change the previous record.
     private bool IsFollowedByRemoval(int index)
     {
         var next = changes.FindIndex(index + 1, change => change.IsHelmRecord);

@@ -27,7 +27,7 @@ internal static class VolumesRollbackSteps
             .. plan.LaterClaims!.Where(claim => claim.IsStored).Select(claim => claim.Name),
         ];
 
-    /// <summary>Whether a step has begun that waits for the present files to be stored, and so may have changed or deleted them.</summary>
+    /// <summary>Whether a step has started that waits for the present files to be stored, and so may have changed or deleted them.</summary>
     public static bool HasExchangeBegun(RestorePlan plan, IEnumerable<JournalEntry> journal) =>
         plan.Steps.Any(step => step.After.Contains(StoredClaims.Step) && journal.Any(entry => entry.Step == step.Id));
 

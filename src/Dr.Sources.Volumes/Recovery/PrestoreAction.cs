@@ -26,7 +26,7 @@ internal sealed class PrestoreAction(RollbackBackup backup, TargetApi api) : ISt
             return context.Before ?? StepOutcome.With("not needed: no pod uses the volumes", new StoredPresent([]), []);
         }
 
-        // A hook or a database that the mistake has broken is no obstacle once the pods are gone.
+        // A hook or a database that the mistake has broken does not matter once the pods are gone.
         var capture = await backup.RunAsync(context, new(claims), cancellationToken);
         RollbackBackup.RequireRepository(capture);
         var unreadable = capture
