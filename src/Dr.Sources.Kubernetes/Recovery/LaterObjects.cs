@@ -72,7 +72,7 @@ internal sealed class LaterObjects(
         return rows;
     }
 
-    // An account for one namespace can rarely list every type, so this is no warning.
+    // An account for one namespace can rarely list every type, so this is only a notice.
     private static Finding Unlisted(string what) =>
         new(
             Severity.Notice,
@@ -99,7 +99,8 @@ internal sealed class LaterObjects(
                 && !cancellationToken.IsCancellationRequested
             )
         {
-            Findings.Add(Unlisted($"the objects of {space ?? "the target"}"));
+            var severity = inventory.Existing == ExistingMode.Keep ? Severity.Notice : Severity.Warning;
+            Findings.Add(Unlisted($"the objects of {space ?? "the target"}") with { Severity = severity });
             return [];
         }
     }
