@@ -120,6 +120,26 @@ public sealed class UndoReportTests : IAsyncLifetime
         await KubectlAsync("get configmap/app");
     }
 
+    [Fact]
+    public async Task An_overwrite_is_not_checked_if_the_account_may_not_list_a_type()
+    {
+        await KubectlAsync("create serviceaccount editor -n blog");
+        await KubectlAsync(
+            "create clusterrole editor --verb=* --resource=namespaces,configmaps,secrets,serviceaccounts,resourcequotas,pods,crd"
+        );
+        await KubectlAsync("create clusterrolebinding editor --clusterrole=editor --serviceaccount=blog:editor");
+        (await Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
+        await KubectlAsync("create role unseen --verb=get --resource=pods");
+        Stage.Environment["KUBECONFIG"] = _server.WriteKubeconfig(
+            $"token: {await KubectlAsync("create token editor -n blog")}"
+        );
+
+        (await RestoreAsync("namespace/shop --from latest")).AssertExitCode(0);
+        var report = (await RestoreAsync("namespace/shop --from latest --overwrite")).AssertExitCode(3);
+
+        Assert.Equal(["later objects"], Named(report));
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _objects.DisposeAsync();

@@ -72,14 +72,14 @@ internal sealed class LaterObjects(
         return rows;
     }
 
-    // An account for one namespace can rarely list every type, so this is only a notice.
-    private static Finding Unlisted(string what) =>
+    // Without --overwrite, such objects would not change the outcome.
+    private Finding Unlisted(string what) =>
         new(
-            Severity.Notice,
+            inventory.Existing == ExistingMode.Keep ? Severity.Notice : Severity.Warning,
             Codes.Objects.HistoryUnread,
             "later objects",
             $"cannot list {what}, so those that are newer than the restored state get no row",
-            "`dr-restore history` lists what was created"
+            "use an account that may list all types; `dr-restore history` also lists what was created"
         );
 
     private async Task<List<ServedObject>> ListAsync(
@@ -99,8 +99,7 @@ internal sealed class LaterObjects(
                 && !cancellationToken.IsCancellationRequested
             )
         {
-            var severity = inventory.Existing == ExistingMode.Keep ? Severity.Notice : Severity.Warning;
-            Findings.Add(Unlisted($"the objects of {space ?? "the target"}") with { Severity = severity });
+            Findings.Add(Unlisted($"the objects of {space ?? "the target"}"));
             return [];
         }
     }
