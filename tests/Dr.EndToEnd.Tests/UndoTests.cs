@@ -8,31 +8,10 @@ namespace Dr.EndToEnd.Tests;
 /// <summary>What <see cref="TwinTests"/> does not reach: encrypted Secrets, tokens, a killed run, points alone, and results that are not whole.</summary>
 [Collection(Lanes.Objects)]
 [Slow]
-public sealed class UndoTests : IAsyncLifetime
+public sealed class UndoTests : EncryptedRelease
 {
-    private const string Password = "Tq7mZk41xPw9";
     private const string Undo = "restore namespace/shop --before-deletion --yes --json";
     private const string Record = "secret/sh.helm.release.v1.web.v1";
-    private const string OfRelease =
-        "annotations: {meta.helm.sh/release-name: web, meta.helm.sh/release-namespace: shop}";
-
-    private const string Shop = $$"""
-        {apiVersion: v1, kind: List, items: [
-          {apiVersion: v1, kind: Namespace, metadata: {name: shop} },
-          {apiVersion: v1, kind: Secret, type: helm.sh/release.v1, stringData: {release: deployed},
-           metadata: {name: sh.helm.release.v1.web.v1, namespace: shop, labels: {owner: helm, name: web, status: deployed, version: "1"} } },
-          {apiVersion: v1, kind: ConfigMap, metadata: {name: web, namespace: default, {{OfRelease}} } },
-          {apiVersion: v1, kind: ServiceAccount, metadata: {name: robot, namespace: shop, {{OfRelease}} } },
-          {apiVersion: v1, kind: Secret, type: kubernetes.io/service-account-token,
-           metadata: {name: login, namespace: shop, annotations: {kubernetes.io/service-account.name: robot} } },
-          {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: web, {{OfRelease}} },
-           rules: [{apiGroups: [""], resources: [nodes], verbs: [list]}]},
-          {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRoleBinding, metadata: {name: web, {{OfRelease}} },
-           roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: web}, subjects: [{kind: ServiceAccount, name: robot, namespace: shop}]},
-          {apiVersion: apps/v1, kind: Deployment, metadata: {name: web, namespace: shop, {{OfRelease}} },
-           spec: {selector: {matchLabels: {app: web} }, template: {metadata: {labels: {app: web} },
-             spec: {containers: [{name: main, image: none, env: [{name: POSTGRES_PASSWORD, value: {{Password}} }]}]} } } }]}
-        """;
 
     private const string Stamp = """
         {apiVersion: v1, kind: List, items: [
@@ -42,58 +21,11 @@ public sealed class UndoTests : IAsyncLifetime
           {apiVersion: admissionregistration.k8s.io/v1beta1, kind: MutatingAdmissionPolicyBinding, metadata: {name: stamp}, spec: {policyName: stamp}}]}
         """;
 
-    private readonly TestFolder _folder = TestFolder.Create("undo");
-    private ApiServer _server = null!;
-    private ObjectStage _objects = null!;
-
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
-    private Stage Stage => _objects.Stage;
-
-    public async ValueTask InitializeAsync()
-    {
-        var encryption = _folder.File("encryption.yaml");
-        await File.WriteAllLinesAsync(
-            encryption,
-            [
-                "apiVersion: apiserver.config.k8s.io/v1",
-                "kind: EncryptionConfiguration",
-                $"resources: [{{resources: [secrets], providers: [{{aesgcm: {{keys: [{{name: lab, secret: \"{Convert.ToBase64String(new byte[32])}\"}}]}}}}]}}]",
-            ],
-            Cancellation
-        );
-        string[] flags =
-        [
-            $"--encryption-provider-config={encryption}",
-            "--feature-gates=MutatingAdmissionPolicy=true",
-            "--runtime-config=admissionregistration.k8s.io/v1beta1=true",
-        ];
-        _server = await ApiServer.StartAsync(new() { ExtraFlags = flags }, Cancellation);
-        _objects = ObjectStage.Create(_server, withEtcd: true);
-        Stage.CanProve(kubernetes: Path.GetDirectoryName(KubernetesVersion.V134.Binary("kube-apiserver")));
-        Stage.Environment["KUBECONFIG"] = _server.Kubeconfig;
-        string[] keys =
-        [
-            $"recipients: [{Stage.MakeKeys("escrow")}]",
-            "hosts: [{name: here, kind: local}]",
-            $"bundles: {{api: {{host: here, paths: [{encryption}]}}}}",
-        ];
-        Stage.Configure(settings =>
-            settings with
-            {
-                Keys = [.. settings.Keys, .. keys],
-                Identity = $"{settings.Identity}, escrow/identity.age",
-            }
-        );
-        await _server.ApplyAsync(Shop, Cancellation);
-        await KubectlAsync("wait secret/login --for=jsonpath={.data.token}");
-    }
-
     [Fact]
     public async Task An_uninstalled_release_with_encrypted_records_returns_whole_after_a_killed_run()
     {
         var managers = await ManagersAsync();
-        using var service = await _objects.FollowAsync(Cancellation);
+        using var service = await Objects.FollowAsync(Cancellation);
         await KubectlAsync(
             $$$"""patch {{{Record}}} --patch={"metadata":{"labels":{"status":"uninstalling"}},"stringData":{"release":"gone"}}"""
         );
@@ -141,7 +73,7 @@ public sealed class UndoTests : IAsyncLifetime
         // Another cluster in the same etcd has a namespace of the same name.
         const string Foreign =
             """{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"foreign","namespace":"shop"}}""";
-        (await _server.Etcd.ExecAsync(["put", "/tenant/configmaps/shop/foreign", Foreign], Cancellation)).Succeeded();
+        (await Server.Etcd.ExecAsync(["put", "/tenant/configmaps/shop/foreign", Foreign], Cancellation)).Succeeded();
         (await Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
         await KubectlAsync("delete namespace/shop clusterrolebinding/web clusterrole/web");
 
@@ -172,7 +104,7 @@ public sealed class UndoTests : IAsyncLifetime
             Missed((await RunAsync("restore namespace/shop --yes --json")).AssertExitCode(3))
         );
 
-        await _server.ApplyAsync(
+        await Server.ApplyAsync(
             "{apiVersion: v1, kind: ConfigMap, metadata: {name: slow, namespace: shop, finalizers: [example.com/slow]}}",
             Cancellation
         );
@@ -194,7 +126,7 @@ public sealed class UndoTests : IAsyncLifetime
             """;
         const string Progress =
             "get job/half -o jsonpath={.status.completedIndexes},{.spec.suspend},{.spec.parallelism}";
-        await _server.ApplyAsync(Job, Cancellation);
+        await Server.ApplyAsync(Job, Cancellation);
         await KubectlAsync(
             """patch job/half --subresource=status --type=merge --patch={"status":{"succeeded":2,"completedIndexes":"0,1"}}"""
         );
@@ -222,14 +154,14 @@ public sealed class UndoTests : IAsyncLifetime
                   {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data, namespace: shop},
                     spec: {accessModes: [ReadWriteOnce], volumeName: {{name}}, resources: {requests: {storage: 1Gi} } } }]}
                 """;
-        await _server.ApplyAsync(Disk("with-data"), Cancellation);
-        await _server.ApplyAsync(Stamp, Cancellation);
+        await Server.ApplyAsync(Disk("with-data"), Cancellation);
+        await Server.ApplyAsync(Stamp, Cancellation);
         await KubectlAsync("""patch pvc/data --type=merge --patch={"metadata":{"finalizers":null}}""");
-        using var service = await _objects.FollowAsync(Cancellation);
-        var revision = await _server.Etcd.Gateway.RevisionAsync(Cancellation);
+        using var service = await Objects.FollowAsync(Cancellation);
+        var revision = await Server.Etcd.Gateway.RevisionAsync(Cancellation);
         await KubectlAsync("create configmap late");
         await KubectlAsync("delete configmap/late deployment/web pvc/data");
-        await _server.ApplyAsync(Disk("empty"), Cancellation);
+        await Server.ApplyAsync(Disk("empty"), Cancellation);
         // Returns when the changes up to now are stored.
         (await RunAsync("restore namespace/shop --dry-run")).AssertExitCode(0);
 
@@ -258,7 +190,7 @@ public sealed class UndoTests : IAsyncLifetime
     [Fact]
     public async Task History_has_one_entry_for_each_command_of_Helm_although_its_records_are_encrypted()
     {
-        using var service = await _objects.FollowAsync(Cancellation);
+        using var service = await Objects.FollowAsync(Cancellation);
         await HelmAsync($"install blog {LabGitea.Chart} --set nodes=null");
         await HelmAsync($"upgrade blog {LabGitea.Chart} --set nodes=null,nodePort=30301");
         await HelmAsync("rollback blog");
@@ -292,7 +224,7 @@ public sealed class UndoTests : IAsyncLifetime
             (
                 await StockTools.RunAsync(
                     Path.Combine(Lab.Root, "eng/conda-tool.sh"),
-                    ["helm", "--kubeconfig", _server.Kubeconfig, "-n", "shop", .. line.Split(' ')],
+                    ["helm", "--kubeconfig", Server.Kubeconfig, "-n", "shop", .. line.Split(' ')],
                     cancellationToken: Cancellation
                 )
             ).Succeeded();
@@ -311,13 +243,6 @@ public sealed class UndoTests : IAsyncLifetime
             $"{(await RunAsync("restore namespace/shop --from latest --yes --json")).Json["headline"]}";
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await _objects.DisposeAsync();
-        await _server.DisposeAsync();
-        _folder.Dispose();
-    }
-
     private static IEnumerable<string> Missed(ProgramResult report) =>
         from row in report.Json["rows"]!.AsArray()
         where $"{row["state"]}" != "reached"
@@ -331,16 +256,11 @@ public sealed class UndoTests : IAsyncLifetime
         var token = Encoding.UTF8.GetString(
             Convert.FromBase64String(await KubectlAsync("get secret/login -o jsonpath={.data.token}"))
         );
-        await KubectlAsync($"--kubeconfig={_server.WriteKubeconfig($"token: {token}")} get nodes");
+        await KubectlAsync($"--kubeconfig={Server.WriteKubeconfig($"token: {token}")} get nodes");
     }
 
     private Task<string> ManagersAsync() =>
         KubectlAsync(
             $"get deployment/web clusterrole/web {Record} --show-managed-fields -o jsonpath={{.items[*].metadata.managedFields}}"
         );
-
-    private Task<ProgramResult> RunAsync(string line) => Stage.Restore(line.Split(' ')).RunAsync(Cancellation);
-
-    private async Task<string> KubectlAsync(string line) =>
-        (await _server.KubectlAsync(["-n", "shop", .. line.Split(' ')], Cancellation)).Succeeded().Output;
 }
