@@ -70,7 +70,9 @@ public sealed class GiteaRollbackTests : IAsyncDisposable
         // Two changes look like a start and a stop, and run no version on the wrong files.
         await _site.KubectlAsync("-n", "gitea", "rollout", "pause", "deploy/gitea");
         await _site.KubectlAsync("-n", "gitea", "rollout", "resume", "deploy/gitea");
-        (await _site.RunAsync($"dr-restore resume {_site.NewestRun}")).AssertError(1, "after the files were exchanged");
+        var refused = await _site.RunAsync($"dr-restore resume {_site.NewestRun}");
+        refused.AssertError(1, "after the files were exchanged", $"--from {_site.NewestRun}");
+        Assert.DoesNotContain("dr-restore resume", refused.Error, StringComparison.Ordinal);
 
         await RunAsync(
             0,

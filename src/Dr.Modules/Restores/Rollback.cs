@@ -1,4 +1,5 @@
 using Dr.Recovery;
+using Dr.Recovery.Running;
 
 namespace Dr.Modules.Restores;
 
@@ -40,4 +41,8 @@ public sealed record LaterClaim(string Name)
 public sealed record StoredClaims(IReadOnlyDictionary<string, string> Volumes)
 {
     public const string Step = "volumes/store";
+
+    /// <summary>Whether a step has started that waits for the present files to be stored, and so may have changed or deleted them.</summary>
+    public static bool HasExchangeBegun(RestorePlan plan, IEnumerable<JournalEntry> journal) =>
+        plan.Steps.Any(step => step.After.Contains(Step) && journal.Any(entry => entry.Step == step.Id));
 }

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Json;
 using Dr.Modules.Restores;
@@ -17,14 +16,10 @@ internal sealed record StoppedGenerations(IReadOnlyDictionary<string, long> Gene
 /// <summary>Refuses to resume a rollback whose application was started on the exchanged files, which it may have migrated again.</summary>
 internal static class RestartCheck
 {
-    /// <exception cref="DrException">It was.</exception>
+    /// <exception cref="NotResumableException">It was.</exception>
     public static async Task RunAsync(ApiClient client, StepContext context, CancellationToken cancellationToken)
     {
-        var plan = context.Plan;
-        var hasExchanged = plan.Steps.Any(step =>
-            step.After.Contains(StoredClaims.Step) && context.HadStarted(step.Id)
-        );
-        if (!hasExchanged || context.HadEnded(ObjectsSteps.Load))
+        if (!StoredClaims.HasExchangeBegun(context.Plan, context.Earlier) || context.HadEnded(ObjectsSteps.Load))
         {
             return;
         }
@@ -37,10 +32,9 @@ internal static class RestartCheck
 
         if (File.Exists(record))
         {
-            throw new DrException(
-                ErrorCode.Failed,
+            throw new NotResumableException(
                 $"{await File.ReadAllTextAsync(record, cancellationToken)} was started after the files were exchanged, so they may be those of the newer version again",
-                "undo this run and start a new rollback, because every resume ends here"
+                $"run `{context.Plan.Inventory.Rollback!.UndoOf(context.Plan.Run)}` to undo this run, then start a new rollback"
             );
         }
     }

@@ -39,6 +39,11 @@ internal sealed class RunFailures(RestorePlan plan)
             return defect;
         }
 
+        if (errors.Find(error => error.InnerException is NotResumableException) is { } final)
+        {
+            return final;
+        }
+
         var changing = state.Changing;
         if (_all.Count == 1 && IsHeld(errors[0]) && IsTurnedAway(_all[0].Step, changing))
         {
