@@ -101,6 +101,10 @@ internal sealed class NamespaceCopy(
         var images = new ImageCopies(nodes, restic.Files, options.Engines, volumes);
         var copy = new ApplicationCopy(context, nodes, new ServerFinder(options, survey), images, cancellationToken);
         var results = await copy.RunAsync(volumes);
+        if (options.PrecedesStop)
+        {
+            await nodes.PreloadAsync(results);
+        }
         var health = new ResticHealth(restic, _storage);
         var snapshots = SnapshotsOf(results).ToList();
         var usedIndexes = indexes.InUse.Concat(writer.Written.Keys).Where(file => file.Type == ResticFile.Index);

@@ -44,6 +44,18 @@ internal sealed class NodeCopies(
         }
     }
 
+    /// <summary>
+    /// Uploads what the copies of running servers leave out, such as recycled WAL, so that the copy of a stopped server need not.
+    /// Nothing names these snapshots, and a failure costs only time.
+    /// </summary>
+    public async Task PreloadAsync(IEnumerable<CopyResult> results)
+    {
+        foreach (var result in results.Where(result => result is { Fresh: not null, Wanted.Excluded: [_, ..] }))
+        {
+            await CopyAsync(result.Wanted with { Excluded = [], FirstPass = result.Fresh, IsPreload = true });
+        }
+    }
+
     /// <param name="isLast">The result will have what restic has left out for a server.</param>
     public async Task<SnapshotEditor> EditAsync(CopyResult result, bool isLast = false)
     {

@@ -154,7 +154,7 @@ internal sealed class VolumeCopy(SessionHost node, EngineCatalog engines, Cluste
     private static string[] ResticOptions(WantedVolume wanted, string? parent, bool isBackground) =>
         [
             $"--host={wanted.Node}",
-            $"--tag={(wanted.Excluded.Count == 0 ? wanted.Volume.Name : StoredPart.Tag)}",
+            $"--tag={(wanted is { Excluded: [], IsPreload: false } ? wanted.Volume.Name : StoredPart.Tag)}",
             // On a slow link, an upload may wait long for its turn. After a network failure, a hook must not wait that long.
             $"--stuck-request-timeout={(isBackground ? "1h" : "5m")}",
             .. parent is null ? (string[])["--force"] : [$"--parent={parent}", "--skip-if-unchanged"],

@@ -72,6 +72,9 @@ internal sealed record VolumeOptions(VolumeTools Tools, EngineCatalog Engines) :
     /// <summary>For a rollback: its helper pods, as <c>NAMESPACE/NAME</c>. A claim that no other pod uses is read through them.</summary>
     public IReadOnlyList<string> OwnPods { get; init; } = [];
 
+    /// <summary>For a rollback: the servers are about to stop, and are then captured again while the application is down.</summary>
+    public bool PrecedesStop { get; init; }
+
     public string Name => VolumesFacts.Source;
 
     public string? LoginFile => Connection?.Kubeconfig;

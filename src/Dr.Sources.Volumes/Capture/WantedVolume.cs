@@ -37,6 +37,9 @@ internal sealed record WantedVolume(ClusterVolume Volume, string? Node, VolumeSn
     /// <summary>Patterns of restic, relative to the volume, for the files that a database's own copy replaces.</summary>
     public IReadOnlyList<string> Excluded { get; init; } = [];
 
+    /// <summary>See <see cref="NodeCopies.PreloadAsync"/>.</summary>
+    public bool IsPreload { get; init; }
+
     /// <summary>The data of <see cref="Earlier"/> has no known damage, so restic need not run if no file has changed.</summary>
     public bool TrustsEarlier { get; init; }
 

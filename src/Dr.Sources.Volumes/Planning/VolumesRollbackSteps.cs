@@ -1,7 +1,6 @@
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
 using Dr.Recovery;
-using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Planning;
@@ -26,10 +25,6 @@ internal static class VolumesRollbackSteps
             .. plan.ReplacedClaims().Select(claim => claim.Name),
             .. plan.LaterClaims!.Where(claim => claim.IsStored).Select(claim => claim.Name),
         ];
-
-    /// <summary>Whether a step has started that waits for the present files to be stored, and so may have changed or deleted them.</summary>
-    public static bool HasExchangeBegun(RestorePlan plan, IEnumerable<JournalEntry> journal) =>
-        plan.Steps.Any(step => step.After.Contains(StoredClaims.Step) && journal.Any(entry => entry.Step == step.Id));
 
     public static RestorePlan Add(RestorePlan plan)
     {

@@ -27,7 +27,7 @@ internal sealed class PrestoreAction(RollbackBackup backup, TargetApi api) : ISt
         }
 
         // A hook or a database that the mistake has broken does not matter once the pods are gone.
-        var capture = await backup.RunAsync(context, new(claims), cancellationToken);
+        var capture = await backup.RunAsync(context, new(claims) { PrecedesStop = true }, cancellationToken);
         RollbackBackup.RequireRepository(capture);
         var unreadable = capture
             .Snapshots()

@@ -103,6 +103,7 @@ internal sealed class RollbackBackup(VolumeTools tools, RestoreSetup setup, Targ
                         ? options with
                         {
                             OwnPods = pods,
+                            PrecedesStop = scope.PrecedesStop,
                             Only = scope.SkipsOthers ? scope.Claims : null,
                         }
                         : source
@@ -129,6 +130,9 @@ internal sealed record BackupScope(IReadOnlyList<string> Claims)
 {
     /// <summary>The application is down, and must not wait for the other claims of its namespace.</summary>
     public bool SkipsOthers { get; init; }
+
+    /// <inheritdoc cref="VolumeOptions.PrecedesStop"/>
+    public bool PrecedesStop { get; init; }
 
     /// <summary>Their state is intended, even if they have lost their files.</summary>
     public bool IsAccepted { get; init; }

@@ -31,7 +31,7 @@ internal sealed class StoreAction(RollbackBackup backup, HostSet hosts, TargetAp
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var plan = context.Plan;
-        if (VolumesRollbackSteps.HasExchangeBegun(plan, context.Earlier))
+        if (StoredClaims.HasExchangeBegun(plan, context.Earlier))
         {
             return context.Before!;
         }

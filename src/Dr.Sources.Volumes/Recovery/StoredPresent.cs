@@ -67,7 +67,7 @@ internal sealed record StoredPresent(IReadOnlyList<VolumeSnapshot> Snapshots)
         var (folder, plan) = RunFolder.Find(runs, run);
         using var journal = folder.OpenJournal(run);
         var newestFirst = journal.Earlier.Where(entry => entry.Kind == RunEventKind.Ended).Reverse().ToList();
-        return VolumesRollbackSteps.HasExchangeBegun(plan, journal.Earlier)
+        return StoredClaims.HasExchangeBegun(plan, journal.Earlier)
             ? newestFirst.FactsOf<StoredPresent>(StoredClaims.Step)!.Snapshots
             : [];
     }
