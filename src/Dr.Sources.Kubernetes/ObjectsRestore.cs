@@ -91,6 +91,7 @@ internal sealed class ObjectsRestore(RestoreSetup setup) : IRestorePart
             new StopAction(target),
             new RemoveAction(target, replaced),
             new LeftoversAction(target, source),
+            new ImagesAction(target),
         ];
     }
 

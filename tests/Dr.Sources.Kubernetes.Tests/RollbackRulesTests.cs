@@ -80,7 +80,40 @@ public sealed class RollbackRulesTests
         Assert.Equal(s_backup, ImageChanges.LastWriteOf(workload!.AsObject()));
     }
 
-    private static Exception? Check(params ImageChange[] changes)
+    [Theory]
+    [InlineData(-1, ItemState.Reached)]
+    [InlineData(1, ItemState.NotChecked)]
+    public void A_deployment_during_the_first_backup_may_be_an_upgrade(int minutesAfterFiles, ItemState state)
+    {
+        var workload = JsonNode
+            .Parse("""{"spec": {"template": {"spec": {"containers": [{"image": "web:2"}]}}}}""")!
+            .AsObject();
+        var changes = ImageChanges.In(
+            [new(s_web, workload, s_backup.AddMinutes(minutesAfterFiles), true) { IsOldest = true }],
+            []
+        );
+
+        Assert.Equal(state, Match([.. changes]).Items.Max(item => item.State));
+    }
+
+    [Theory]
+    [InlineData(0, "")]
+    [InlineData(3, "a")]
+    [InlineData(5, "a b")]
+    [InlineData(7, "b")]
+    [InlineData(10, "a")]
+    public void A_tag_stands_for_the_digest_that_started_last_and_for_those_that_still_run(int hour, string digests)
+    {
+        static ImageRun Run(string digest, int from, int until) =>
+            new("web", digest, s_backup.AddHours(from), s_backup.AddHours(until));
+        var runs = ImageRun.Merge([Run("a", 8, 9), Run("a", 1, 2), Run("b", 4, 4), Run("a", 2, 6)]);
+
+        Assert.Equal(digests, string.Join(' ', MovedTag.DigestsAt(runs, s_backup.AddHours(hour))));
+    }
+
+    private static Exception? Check(params ImageChange[] changes) => Record.Exception(() => Match(changes));
+
+    private static RestorePlan Match(ImageChange[] changes)
     {
         var point = RecoveryPointId.Parse("20270101T020000Z-7f3a9c");
         var inventory = new Inventory(ClusterName.Parse("production"), [])
@@ -99,6 +132,6 @@ public sealed class RollbackRulesTests
             Claims = [new("shop/data", "shop/data", ClaimBinding.Exists, "disk") { HasFiles = true }],
             Items = [new("volumes", "shop/data") { Moment = s_backup }],
         };
-        return Record.Exception(() => RollbackRules.RequireMatchingFiles(plan));
+        return RollbackRules.MatchFiles(plan);
     }
 }

@@ -62,7 +62,10 @@ internal sealed class ApplicationHistory(Timeline timeline, string space, int or
                 state.Facts is null ? null : decoder.Find(state),
                 TimeOf(state),
                 IsRestored: state.Order < order
-            ));
+            )
+            {
+                IsOldest = state.Order == 0,
+            });
         var claims = _keys.Select(key => timeline.Of(key)[0].Name).Where(name => name.Type == ApiTypes.Claims);
         return ImageChanges.In([.. versions], claims);
 
@@ -70,7 +73,7 @@ internal sealed class ApplicationHistory(Timeline timeline, string space, int or
             state switch
             {
                 { After: not null } => state.Time,
-                { Order: > 0, Facts: not null } => ImageChanges.LastWriteOf(decoder.Find(state)),
+                { Facts: not null } => ImageChanges.LastWriteOf(decoder.Find(state)),
                 _ => null,
             };
     }

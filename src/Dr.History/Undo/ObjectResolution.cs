@@ -37,7 +37,7 @@ public sealed class ObjectResolution : IDisposable
         _names = new(history.Types);
         _unread = new(history);
         _incidents = new(request, _selections);
-        _reader = new(_selections, history.Types, history.Scratch);
+        _reader = new(_selections, history.Types, history.Scratch) { SpaceOfImages = request.Rollback?.Namespace };
         _decoder = new(_reader, sandbox, _selections);
     }
 
@@ -185,6 +185,7 @@ public sealed class ObjectResolution : IDisposable
             ImageChanges = application is null
                 ? null
                 : await application.FindImageChangesAsync(_decoder, cancellationToken),
+            Images = application is null ? null : ImageRun.Merge(_reader.Images),
             Findings =
             [
                 .. ObjectSandbox.Older(decoder.Client, ObjectsFacts.Of(source.Point.Manifest)),

@@ -4,6 +4,7 @@ using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Restores;
 using Dr.Sources.Etcd.Browsing;
 using Dr.Sources.Kubernetes.Comparison;
+using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.History.Undo;
 
@@ -37,6 +38,11 @@ internal sealed class TimelineReader(
     /// <summary>Whether the objects are those of the points' cluster, and below the prefix at which a sandbox reads them.</summary>
     public bool IsDecodable => _found == StoredObjects.Prefix;
 
+    /// <summary>The namespace whose pods are read for <see cref="Images"/>; null for none.</summary>
+    public string? SpaceOfImages { get; init; }
+
+    public List<ImageRun> Images { get; } = [];
+
     public IEnumerable<ObjectState> States => _start.Concat(_changes);
 
     public Timeline ToTimeline() => new(_start, _changes);
@@ -60,6 +66,7 @@ internal sealed class TimelineReader(
             await foreach (var change in KeyHistory.ReadChangesAsync(replay, cancellationToken))
             {
                 NoteIfOutside(change);
+                NoteImages(change.Key, change.Value.Span, change.Time);
                 if (current.ContainsKey(change.Key) || IsWanted(change.Key, change.Value.Span))
                 {
                     changes.AddRange(Apply(current, change, interval) is { } state ? [state] : []);
@@ -162,6 +169,14 @@ internal sealed class TimelineReader(
         }
     }
 
+    private void NoteImages(string key, ReadOnlySpan<byte> value, DateTimeOffset time)
+    {
+        if (SpaceOfImages is not null && key.StartsWith($"{_prefix}pods/{SpaceOfImages}/", StringComparison.Ordinal))
+        {
+            Images.AddRange(StoredPod.ImagesOf(value, time));
+        }
+    }
+
     private static string? SpaceOfRelease(ReadOnlySpan<byte> value) =>
         value.IndexOf("meta.helm.sh/release-namespace"u8) < 0
             ? null
@@ -200,6 +215,7 @@ internal sealed class TimelineReader(
                     _found = key[..^StoredObjects.KubeSystem.Length];
                 }
 
+                NoteImages(key, bytes, point.Point.StartedAt);
                 if (IsWanted(key, bytes) && Read(key, bytes) is var (name, facts) && facts.Keeper != Keeper.Cluster)
                 {
                     states.Add(

@@ -84,7 +84,8 @@ internal sealed class RequestResolution(
             );
         }
 
-        return (request with { Resolved = SavedObjects.Resolve(file, source) }, source);
+        var saved = SavedObjects.Resolve(file, source) with { Images = RollbackRuns.ImagesBefore(earlier) };
+        return (request with { Resolved = saved }, source);
     }
 
     private static RestoreSource.FromPoint WithExport(RestoreSource.FromPoint source)

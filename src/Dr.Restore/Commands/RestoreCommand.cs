@@ -10,7 +10,6 @@ using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Recovery;
-using Dr.Restore.Views;
 
 namespace Dr.Restore.Commands;
 
@@ -159,15 +158,9 @@ internal sealed class RestoreCommand : DrCommand
         );
         var inventory = request.ToInventory(cluster.Name, invocation.Modules());
         var plan = await composition.PlanAsync(inventory, source, request.PartsIn(source), cancellationToken);
-        if (invocation.Value(_dryRun))
-        {
-            invocation.Write(plan, console => PlanText.Write(console, plan, invocation.Modules()));
-            return null;
-        }
-
-        await _consent.AskAsync(invocation, plan, cancellationToken);
-        invocation.Note($"run: {plan.Run}");
-        return await composition.RestoreAsync(restoring => restoring.RunAsync(plan, source, cancellationToken));
+        return invocation.Value(_dryRun)
+            ? composition.Show(plan)
+            : await composition.ConfirmAndRunAsync(plan, source, _consent, cancellationToken);
     }
 
     private void RefuseConflicts(Invocation invocation, StateRequest state)

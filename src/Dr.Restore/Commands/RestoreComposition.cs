@@ -72,6 +72,25 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         return inventory;
     }
 
+    /// <summary>Prints the plan of a dry run, and returns its outcome.</summary>
+    public ErrorCode? Show(RestorePlan plan)
+    {
+        invocation.Write(plan, console => PlanText.Write(console, plan, invocation.Modules()));
+        return null;
+    }
+
+    public async Task<ErrorCode?> ConfirmAndRunAsync(
+        RestorePlan plan,
+        RestoreSource source,
+        Consent consent,
+        CancellationToken cancellationToken
+    )
+    {
+        await consent.AskAsync(invocation, plan, cancellationToken);
+        invocation.Note($"run: {plan.Run}");
+        return await RestoreAsync(restoring => restoring.RunAsync(plan, source, cancellationToken));
+    }
+
     /// <summary>Runs the restore, prints the report, and returns its outcome.</summary>
     public async Task<ErrorCode?> RestoreAsync(Func<ClusterRestore, Task<RestoreReport>> restore)
     {

@@ -10,7 +10,6 @@ using Dr.Modules.Restores;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Recovery;
-using Dr.Restore.Views;
 using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Rollbacks;
 
@@ -109,16 +108,10 @@ internal sealed class RollbackCommand : DrCommand
 
         var inventory = request.ToInventory(cluster.Name, invocation.Modules());
         var plan = await composition.PlanAsync(inventory, source, request.PartsIn(source), cancellationToken);
-        RollbackRules.RequireMatchingFiles(plan);
-        if (invocation.Value(_dryRun))
-        {
-            invocation.Write(plan, console => PlanText.Write(console, plan, invocation.Modules()));
-            return null;
-        }
-
-        await _consent.AskAsync(invocation, plan, cancellationToken);
-        invocation.Note($"run: {plan.Run}");
-        return await composition.RestoreAsync(restoring => restoring.RunAsync(plan, source, cancellationToken));
+        plan = RollbackRules.MatchFiles(plan);
+        return invocation.Value(_dryRun)
+            ? composition.Show(plan)
+            : await composition.ConfirmAndRunAsync(plan, source, _consent, cancellationToken);
     }
 
     private StateRequest ReadState(Invocation invocation)

@@ -20,6 +20,9 @@ public sealed record ResolvedObjects(IReadOnlyList<ResolvedObject> Objects)
     [JsonIgnore]
     public IReadOnlyList<ImageChange>? ImageChanges { get; init; }
 
+    /// <summary>For a rollback: what the pods of its namespace have run. Otherwise null.</summary>
+    public IReadOnlyList<ImageRun>? Images { get; init; }
+
     /// <summary>The file in which a rollback has saved the objects; null if they are read from the store.</summary>
     public string? SavedIn { get; init; }
 
@@ -30,7 +33,8 @@ public sealed record ResolvedObjects(IReadOnlyList<ResolvedObject> Objects)
 
 /// <summary>A workload, or the users of a claim, got other container images.</summary>
 /// <param name="IsRestored">Whether the restored state has the change.</param>
-public sealed record ImageChange(string Subject, DateTimeOffset Time, bool IsRestored, string Before, string After);
+/// <param name="Before">Null if the earlier images are unknown, and may be the same.</param>
+public sealed record ImageChange(string Subject, DateTimeOffset Time, bool IsRestored, string? Before, string After);
 
 public sealed record Obstacle(string Message, string Hint);
 

@@ -3,6 +3,7 @@ using Dr.Infrastructure.KubernetesApi;
 using Dr.LiveCluster.Workloads;
 using Dr.Modules.Restores;
 using Dr.Sources.Kubernetes.Model;
+using Dr.Sources.Kubernetes.Planning;
 using Dr.Sources.Kubernetes.Recovery;
 
 namespace Dr.Sources.Kubernetes.Rollbacks;
@@ -69,6 +70,9 @@ internal sealed record ApplicationPods(
             || owners.Contains(Workload.NameOf(item.Name))
             || ControllersOf(item).Exists(owner => owners.Contains($"{owner.Kind}/{item.Name.Namespace}/{owner.Name}"));
     }
+
+    public List<ImageRun> ImagesAt(DateTimeOffset now) =>
+        ImageRun.Merge(Own.SelectMany(pod => ImageRun.In(pod.Pod.Content, now)));
 
     /// <summary>Whether it is a pod or a Job that has not finished. Such an object is stopped by its deletion.</summary>
     public static bool IsUnfinished(ServedObject item) =>

@@ -8,7 +8,11 @@ namespace Dr.Sources.Kubernetes.Rollbacks;
 /// <param name="Content">Null if the change has deleted it.</param>
 /// <param name="Time">Of the change; null if that is not known.</param>
 /// <param name="IsRestored">Whether the restored state has the change.</param>
-public sealed record WorkloadVersion(ObjectName Name, JsonObject? Content, DateTimeOffset? Time, bool IsRestored);
+public sealed record WorkloadVersion(ObjectName Name, JsonObject? Content, DateTimeOffset? Time, bool IsRestored)
+{
+    /// <summary>The known history begins with it.</summary>
+    public bool IsOldest { get; init; }
+}
 
 /// <summary>Finds the upgrades in the history of workloads. Pure.</summary>
 public static class ImageChanges
@@ -33,6 +37,12 @@ public static class ImageChanges
             .Where(entry => $"{entry.At("fieldsV1")}".Contains("\"f:image\"", StringComparison.Ordinal))
             .Max(entry => entry.TimeAt("time"));
 
+    internal static IEnumerable<string?> ImagesIn(JsonNode? podSpec) =>
+        podSpec
+            .ListAt("initContainers")
+            .Concat(podSpec.ListAt("containers"))
+            .Select(container => container.TextAt("image"));
+
     private static IEnumerable<ImageChange> Follow(ObjectName subject, IEnumerable<WorkloadVersion> versions)
     {
         var current = new Dictionary<ObjectName, JsonObject?>();
@@ -46,11 +56,10 @@ public static class ImageChanges
                 continue;
             }
 
-            if (version.Time is { } time && before.Length > 0 && after != before)
+            if (version.Time is { } time && after != before && (before.Length > 0 || version.IsOldest))
             {
-                yield return new($"{subject}", time, version.IsRestored, before, after);
+                yield return new($"{subject}", time, version.IsRestored, version.IsOldest ? null : before, after);
             }
-
             before = after;
         }
     }
@@ -60,11 +69,6 @@ public static class ImageChanges
         && version.Name.Namespace == claim.Namespace
         && ClaimUse.NamesAndPrefixesIn(version.Content).Intersect(ClaimUse.NameAndPrefixOf(claim.Name)).Any();
 
-    private static IEnumerable<string?> ImagesOf(JsonObject? workload)
-    {
-        var pod = workload.At("spec", "template", "spec");
-        return pod.ListAt("initContainers")
-            .Concat(pod.ListAt("containers"))
-            .Select(container => container.TextAt("image"));
-    }
+    private static IEnumerable<string?> ImagesOf(JsonObject? workload) =>
+        ImagesIn(workload.At("spec", "template", "spec"));
 }

@@ -4,6 +4,7 @@ using Dr.Infrastructure.KubernetesApi;
 using Dr.Json;
 using Dr.Recovery;
 using Dr.Recovery.Running;
+using Dr.Sources.Kubernetes.Planning;
 using Dr.Sources.Kubernetes.Recovery;
 
 namespace Dr.Sources.Kubernetes.Rollbacks;
@@ -31,6 +32,12 @@ internal sealed record RollbackChanges
 
     /// <summary>Rows for what the user must still do.</summary>
     public required IReadOnlyList<RestoreItem> Doubts { get; init; }
+
+    /// <summary>What its pods run before the stop.</summary>
+    public IReadOnlyList<ImageRun> Running { get; init; } = [];
+
+    /// <summary>Those of them whose image name the restored objects also have.</summary>
+    public IReadOnlyList<ImageRun> RunningAgain { get; init; } = [];
 
     [JsonIgnore]
     public IEnumerable<LiveObject> Deleted => Removed.Concat(Recreated);

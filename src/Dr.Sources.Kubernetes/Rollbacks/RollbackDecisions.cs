@@ -51,6 +51,12 @@ internal static class RollbackDecisions
         return
         [
             .. Listing("created later, to DELETE", "object", removed),
+            .. from tag in MovedTag.Find(plan, RollbackChanges.Of(plan).RunningAgain)
+            select new Decision(
+                $"image {tag.Image}",
+                "is NOT set back, so other code may start on the data",
+                $"it {tag.Message}; point the tag at the former first"
+            ),
             new(
                 "to undo it",
                 request.UndoOf(plan.Run),

@@ -49,14 +49,14 @@ public static class RollbackRules
         obstacles.ThrowIfAny();
     }
 
+    /// <returns>The plan, with a row for each workload that may have been upgraded after the backup of the files.</returns>
     /// <exception cref="DrException">The files of the plan do not belong to its workloads.</exception>
-    public static void RequireMatchingFiles(RestorePlan plan)
+    public static RestorePlan MatchFiles(RestorePlan plan)
     {
         if (plan.Inventory.Rollback is not { WithFiles: true, Undoes: null } request)
         {
-            return;
+            return plan;
         }
-
         var claims = plan.Claims!.Where(claim => !claim.WasUnbound).ToList();
         if (claims.Count > 0 && !claims.Exists(claim => claim.HasFiles))
         {
@@ -72,13 +72,33 @@ public static class RollbackRules
             .Objects.Where(item => item.Role <= ObjectRole.Related)
             .Select(item => $"{item.Version.ToName()}")
             .ToHashSet();
+        var upgrades = resolved.ImageChanges!.Where(change => members.Contains(change.Subject)).ToList();
+        RefuseUpgrades(plan, upgrades.FindAll(change => change.Before is not null));
+
+        var doubts = upgrades.Where(change => change.Before is null && change.Time > OldestFilesOf(plan)).Select(Doubt);
+        return plan with { Items = [.. plan.Items, .. doubts.DistinctBy(row => row.Name)] };
+    }
+
+    /// <returns>Null if it restores no files.</returns>
+    internal static DateTimeOffset? OldestFilesOf(RestorePlan plan) =>
+        plan.Items.Where(item => item.Part == RestoreParts.Volumes).Min(item => item.Moment);
+
+    private static RestoreItem Doubt(ImageChange change) =>
+        new RestoreItem(RestoreParts.Objects, $"images for {change.Subject}").AtBest(
+            ItemState.NotChecked,
+            $"they were deployed at {RestoreMoment.Text(change.Time)}, after the backup of the files, which may therefore belong to an earlier version"
+        );
+
+    private static void RefuseUpgrades(RestorePlan plan, List<ImageChange> upgrades)
+    {
+        var request = plan.Inventory.Rollback!;
         var mismatches =
             from files in plan.Items
             where files is { Part: RestoreParts.Volumes, Moment: not null }
-            from changes in resolved
-                .ImageChanges!.Where(change => change.IsRestored != (change.Time < files.Moment))
+            from changes in upgrades
+                .Where(change => change.IsRestored != (change.Time < files.Moment))
                 .GroupBy(change => change.Subject)
-            where members.Contains(changes.Key) && changes.First().Before != changes.Last().After
+            where changes.First().Before != changes.Last().After
             orderby changes.First().Time
             select (files, changes.First());
         if (mismatches.ToList() is [var (item, first), ..])

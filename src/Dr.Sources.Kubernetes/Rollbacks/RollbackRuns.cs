@@ -58,6 +58,9 @@ public static class RollbackRuns
             );
     }
 
+    /// <summary>What the application ran before a rollback.</summary>
+    public static IReadOnlyList<ImageRun> ImagesBefore(RestorePlan plan) => RollbackChanges.Of(plan).Running;
+
     private static bool HasReached(string runs, RunId run, string step)
     {
         using var journal = RunFolder.Find(runs, run).Folder.OpenJournal(run);

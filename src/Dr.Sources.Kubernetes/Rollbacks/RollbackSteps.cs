@@ -11,6 +11,7 @@ internal static class RollbackSteps
     public const string Stop = "objects/stop";
     public const string Remove = "objects/remove";
     public const string Leftovers = "objects/leftovers";
+    public const string Images = "objects/images";
 
     public static RestorePlan AddTo(RestorePlan plan)
     {
@@ -39,7 +40,11 @@ internal static class RollbackSteps
                 step,
                 new(Leftovers, "check that no later object is left", [ObjectsSteps.Load], step.Undo),
             ],
-            ObjectsSteps.Wait => [step.BeforeBarriers(PlanBarrier.WorkloadsAwaited)],
+            ObjectsSteps.Wait =>
+            [
+                step.BeforeBarriers(PlanBarrier.WorkloadsAwaited),
+                new(Images, "check the digests of the running images", [step.Id], step.Undo),
+            ],
             _ => [step],
         };
 

@@ -7,6 +7,7 @@ using Dr.Recovery;
 using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Order;
 using Dr.Sources.Kubernetes.Recovery;
+using Dr.Sources.Kubernetes.Trees;
 
 namespace Dr.Sources.Kubernetes.Rollbacks;
 
@@ -34,6 +35,11 @@ internal sealed class RollbackSurvey(ApiClient client, TypeMatch types, Applicat
         var kept = await FindKeptAsync(source, cancellationToken);
         var removed = states.Later.ExceptBy(kept.Select(row => row.Name), item => item.Key).ToList();
         var deleted = removed.Concat(trial.Recreated).Select(item => item.Uid).ToHashSet();
+        var running = pods.ImagesAt(client.Clock.GetUtcNow());
+        var images = states
+            .Wanted.Values.SelectMany(item => PodSpecs.In(item.Content))
+            .SelectMany(pod => ImageChanges.ImagesIn(pod.Spec))
+            .ToHashSet();
         var changes = new RollbackChanges
         {
             Stopped = [.. live.Where(item => StopMark.AppliesTo(item.Name.Type)).Select(LiveObject.Of)],
@@ -46,6 +52,8 @@ internal sealed class RollbackSurvey(ApiClient client, TypeMatch types, Applicat
                     .Select(LiveObject.Of),
             ],
             PodOwners = owners,
+            Running = running,
+            RunningAgain = running.FindAll(run => images.Contains(run.Image)),
             Left = [.. trial.Left, .. kept],
             Doubts = [.. PendingReleases(), .. OperatorPods(pods), .. AggregatedApis(source)],
         };
