@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Dr.EndToEnd.Tests.Kit;
 using Dr.Testing;
 using Dr.Testing.Servers;
@@ -85,6 +86,9 @@ public sealed class GiteaRollbackTests : IAsyncDisposable
     private async Task KillAtEachStepAsync(string rollback, string[] good)
     {
         var plan = (await _site.RunAsync($"{rollback} --dry-run --json")).AssertExitCode(0).Json;
+        var running = DigestsIn(plan["rollback"]!["running"]);
+        Assert.NotEmpty(running);
+        Assert.Superset(running, DigestsIn(plan["inventory"]!["objects"]!["resolved"]!["images"]));
         var steps = plan["steps"]!.AsArray().Select(step => $"{step!["id"]}").ToHashSet();
         await KillAtOneOfAsync($"{rollback} --yes", steps);
         // Gitea still serves, and the plan does not know this write.
@@ -101,6 +105,8 @@ public sealed class GiteaRollbackTests : IAsyncDisposable
         await AssertStateAsync(good, New, Old);
         await UndoAsync(resumed, bad);
     }
+
+    private static HashSet<string> DigestsIn(JsonNode? runs) => [.. runs!.AsArray().Select(run => $"{run!["digest"]}")];
 
     /// <summary>Kills the command when one of the steps begins. Removes that step, and any that has ended before the signal arrived.</summary>
     private async Task KillAtOneOfAsync(string line, HashSet<string> steps)

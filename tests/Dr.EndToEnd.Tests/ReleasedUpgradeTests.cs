@@ -41,6 +41,8 @@ public sealed class ReleasedUpgradeTests : IAsyncDisposable
         Assert.Equal([repository], Repositories());
         await SucceedAsync($"dr-restore verify {released} --depth opened");
 
+        await RollBackAsync(released);
+
         await SucceedAsync("dr-service prove lab");
         await PruneToNewestAsync();
 
@@ -77,6 +79,16 @@ public sealed class ReleasedUpgradeTests : IAsyncDisposable
         await Site.LabAsync("ssh", "1", $"rm {Datastore}*");
         using var follower = await _k3s.FollowInSqliteAsync();
         await SucceedAsync("dr-service backup lab");
+    }
+
+    private async Task RollBackAsync(string point)
+    {
+        await QueryAsync("DELETE FROM account");
+        await Site.FetchKubeconfigAsync();
+
+        await SucceedAsync($"dr-restore rollback namespace/bank --from {point} --kubeconfig admin.conf --yes");
+
+        Assert.Equal("1000", await QueryAsync("SELECT count(*) FROM account"));
     }
 
     private async Task PruneToNewestAsync()

@@ -43,6 +43,13 @@ public abstract class RollbackCluster : ShopCluster
               csi: {driver: disks.example, volumeHandle: {{name}} } } }
             """;
 
+    private protected static string Definition(string group, string kind) =>
+        $$"""
+            {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: {{kind.ToLowerInvariant()}}s.{{group}} },
+              spec: {group: {{group}}, scope: Namespaced, names: {kind: {{kind}}, plural: {{kind.ToLowerInvariant()}}s},
+              versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true} } }] } }
+            """;
+
     private protected static string UndoOf(ProgramResult rollback) =>
         $"{rollback.Output.TrimEnd().Split('\n')[^1]["dr-restore ".Length..]} --yes";
 

@@ -109,6 +109,26 @@ public sealed class RollbackObjectTests : RollbackCluster
     }
 
     [Fact]
+    public async Task A_later_namespace_or_definition_stays_if_other_objects_would_go_with_it()
+    {
+        await UpgradeAsync(Workload("Deployment", "web", "old"));
+        await Stage.BackUpAsync(Cancellation);
+        await UpgradeAsync(
+            Definition("shop.example", "Coupon"),
+            Definition("shop.example", "Draft"),
+            "{apiVersion: v1, kind: Namespace, metadata: {name: outlet}}"
+        );
+        await KubectlAsync("wait --for=condition=Established crd --all");
+        await ApplyAsync("{apiVersion: shop.example/v1, kind: Coupon, metadata: {name: gift, namespace: outlet}}");
+
+        (await RunAsync(RollBack)).AssertExitCode(3);
+
+        await KubectlAsync("-n outlet get coupon/gift");
+        Assert.Equal("Active", await FieldAsync("namespace/outlet", ".status.phase"));
+        Assert.Equal("Basket Coupon", await FieldAsync("crd", ".items[*].spec.names.kind"));
+    }
+
+    [Fact]
     public async Task A_paused_Deployment_starts_its_old_code_and_an_operators_object_stays()
     {
         await ApplyAsync(Workload("Deployment", "web", "old", "paused: true"));

@@ -19,17 +19,11 @@ public sealed class RollbackRefusalTests : RollbackCluster
     [Fact]
     public async Task Controllers_and_its_own_webhook_are_named_before_anything_changes()
     {
-        await ApplyAsync(
-            """
-            {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: helmreleases.helm.toolkit.fluxcd.io},
-              spec: {group: helm.toolkit.fluxcd.io, scope: Namespaced, names: {kind: HelmRelease, plural: helmreleases},
-                versions: [{name: v2, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]}}
-            """
-        );
+        await ApplyAsync(Definition("helm.toolkit.fluxcd.io", "HelmRelease"));
         await KubectlAsync("wait --for=condition=Established crd --all");
         var uid = await FieldAsync("basket/full", ".metadata.uid");
         await ApplyAsync(
-            "{apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease, metadata: {name: web, namespace: shop}, spec: {suspend: false}}",
+            "{apiVersion: helm.toolkit.fluxcd.io/v1, kind: HelmRelease, metadata: {name: web, namespace: shop}, spec: {suspend: false}}",
             Workload(
                 "Deployment",
                 "web",
@@ -65,6 +59,41 @@ public sealed class RollbackRefusalTests : RollbackCluster
         await KubectlAsync("""-n shop patch helmrelease/web --type=merge -p {"spec":{"suspend":true}}""");
         (await RunAsync($"{RollBack} --suspended")).AssertExitCode(0);
         Assert.Equal("true", await FieldAsync("helmrelease/web", ".spec.suspend"));
+    }
+
+    [Fact]
+    public async Task Argo_CD_KEDA_and_a_silent_node_are_obstacles_until_they_are_dealt_with()
+    {
+        await ApplyAsync(Definition("argoproj.io", "Application"), Definition("keda.sh", "ScaledObject"));
+        await KubectlAsync("wait --for=condition=Established crd --all");
+        await ApplyAsync(
+            "{apiVersion: argoproj.io/v1, kind: Application, metadata: {name: web, namespace: default}, spec: {syncPolicy: {automated: {}}}}",
+            "{apiVersion: keda.sh/v1, kind: ScaledObject, metadata: {name: queue, namespace: shop}, spec: {scaleTargetRef: {name: web}}}",
+            Workload(
+                "Deployment",
+                "web",
+                "old",
+                metadata: "annotations: {argocd.argoproj.io/tracking-id: 'web:apps/Deployment:shop/web'}"
+            )
+        );
+        await Stage.BackUpAsync(Cancellation);
+        await ApplyAsync(
+            "{apiVersion: v1, kind: Node, metadata: {name: silent}, status: {conditions: [{type: Ready, status: Unknown}]}}",
+            "{apiVersion: v1, kind: Pod, metadata: {name: stuck, namespace: shop}, spec: {nodeName: silent, containers: [{name: main, image: new}]}}"
+        );
+
+        (await RunAsync($"{RollBack} --suspended")).AssertError(
+            1,
+            "argocd app set web",
+            "scaledobject/queue",
+            "node silent does not respond"
+        );
+
+        await KubectlAsync("-n shop delete pod/stuck node/silent --force");
+        await KubectlAsync("-n shop annotate scaledobject/queue autoscaling.keda.sh/paused=true");
+        await KubectlAsync("""-n default patch application/web --type=merge -p {"spec":{"syncPolicy":null}}""");
+        (await RunAsync(RollBack)).AssertExitCode(0);
+        await AssertImagesAsync("old");
     }
 
     [Fact]

@@ -51,14 +51,19 @@ internal sealed class KubeadmSite : IAsyncDisposable
         Put("dr-restore", ProgramCall.Restore);
         Put("ssh", "/usr/bin/ssh");
         Put("kubectl", $"{StockTools.Kubectl} --cache-dir={File("kubectl-cache")}");
+        await FetchKubeconfigAsync();
+        await LabAsync("ssh", "1", Fill);
+        await KubectlAsync("label", "node", "node1", "example.org/tier=gold");
+    }
+
+    public async Task FetchKubeconfigAsync()
+    {
         await System.IO.File.WriteAllTextAsync(
             File("admin.conf"),
             await LabAsync("ssh", "1", "cat /etc/kubernetes/admin.conf"),
             Cancellation
         );
         System.IO.File.SetUnixFileMode(File("admin.conf"), UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        await LabAsync("ssh", "1", Fill);
-        await KubectlAsync("label", "node", "node1", "example.org/tier=gold");
     }
 
     /// <summary>Boots machine 1 without a cluster.</summary>
