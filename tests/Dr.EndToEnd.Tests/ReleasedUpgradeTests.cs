@@ -86,7 +86,13 @@ public sealed class ReleasedUpgradeTests : IAsyncDisposable
         await QueryAsync("DELETE FROM account");
         await Site.FetchKubeconfigAsync();
 
-        await SucceedAsync($"dr-restore rollback namespace/bank --from {point} --kubeconfig admin.conf --yes");
+        var rollback = await Site.RunAsync(
+            $"dr-restore rollback namespace/bank --from {point} --kubeconfig admin.conf --yes --json"
+        );
+
+        // The lab builds its images, so the tag has had another digest in the release.
+        var missed = rollback.AssertExitCode(3).Json["rows"]!.AsArray().Where(row => $"{row!["state"]}" != "reached");
+        Assert.Equal("image lab.invalid/postgres:1", $"{Assert.Single(missed)!["name"]}");
 
         Assert.Equal("1000", await QueryAsync("SELECT count(*) FROM account"));
     }
