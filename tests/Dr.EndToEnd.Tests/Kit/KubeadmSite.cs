@@ -105,50 +105,6 @@ internal sealed class KubeadmSite : IAsyncDisposable
         return service;
     }
 
-    /// <summary>Starts the CSI driver of the tests, which keeps its volumes in the folder <c>storage</c>.</summary>
-    public RunningProgram StartDriver() =>
-        RunningProgram.Start(
-            new ProgramCall(
-                Path.Combine(
-                    AppContext.BaseDirectory.Replace("Dr.EndToEnd.Tests", "Dr.CsiDriver", StringComparison.Ordinal),
-                    "csi.sh"
-                ),
-                Folder,
-                [Lab.KubeadmScript, File("storage")]
-            )
-            {
-                Environment = new Dictionary<string, string> { ["DR_LAB"] = _name },
-            }
-        );
-
-    /// <summary>Makes the driver keep a record of each volume, as Longhorn does.</summary>
-    public async Task KeepRecordsAsync()
-    {
-        await ApplyAsync("records.yaml");
-        await System.IO.File.WriteAllTextAsync(File("records"), "", Cancellation);
-    }
-
-    /// <summary>Waits until the driver has recorded the claim's volume.</summary>
-    /// <returns>The name of that record.</returns>
-    public async Task<string> RecordOfAsync(string space, string claim)
-    {
-        var volume = await KubectlAsync("-n", space, "get", "pvc", claim, "-o", "jsonpath={.spec.volumeName}");
-        await EventuallyAsync(
-            "kubectl",
-            "wait",
-            $"volumes.longhorn.io/{volume}",
-            $"--for=jsonpath={{.status.kubernetesStatus.pvcName}}={claim}"
-        );
-        return volume;
-    }
-
-    /// <summary>Deletes a record of the driver, and asserts that no claim or bound volume is deleted with it.</summary>
-    public async Task DeleteRecordAsync(string record)
-    {
-        await KubectlAsync("delete", $"volumes.longhorn.io/{record}", "--timeout=60s");
-        Assert.DoesNotContain("Terminating", await KubectlAsync("get", "pvc,pv", "-A"), StringComparison.Ordinal);
-    }
-
     /// <param name="manifest">A file beside the lab's script.</param>
     public Task ApplyAsync(string manifest) =>
         LabAsync(
