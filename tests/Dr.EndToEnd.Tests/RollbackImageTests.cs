@@ -45,6 +45,19 @@ public sealed class RollbackImageTests : RollbackCluster
         (await RunAsync(resume)).AssertExitCode(3);
     }
 
+    [Fact]
+    public async Task A_tag_without_a_stored_digest_is_not_checked()
+    {
+        await DeployAsync();
+        await Stage.BackUpAsync(Cancellation);
+        (await RunAsync(RollBack)).AssertExitCode(0);
+        await StartContainerAsync("bad");
+
+        var rollback = (await RunAsync(RollBack)).AssertExitCode(3);
+
+        Assert.Contains("image web: NOT CHECKED", rollback.Output, StringComparison.Ordinal);
+    }
+
     private Task DeployAsync() =>
         ApplyAsync(
             Workload("Deployment", "web", "web")

@@ -108,7 +108,7 @@ internal sealed class RollbackCommand : DrCommand
 
         var inventory = request.ToInventory(cluster.Name, invocation.Modules());
         var plan = await composition.PlanAsync(inventory, source, request.PartsIn(source), cancellationToken);
-        plan = RollbackRules.MatchFiles(plan);
+        plan = RollbackRules.AddUnknownTags(RollbackRules.MatchFiles(plan));
         return invocation.Value(_dryRun)
             ? composition.Show(plan)
             : await composition.ConfirmAndRunAsync(plan, source, _consent, cancellationToken);

@@ -24,7 +24,8 @@ internal sealed record MovedTag(string Image, string Wanted, string Found)
         return [.. started.Where(run => run == started[^1] || run.SeenAt >= moment).Select(run => run.Digest)];
     }
 
-    private static List<string> WantedFor(RestorePlan plan, string image)
+    /// <returns>None if no pod of the restored state is known to have run the image.</returns>
+    public static List<string> WantedFor(RestorePlan plan, string image)
     {
         var stored = plan.Inventory.RequiredObjects.Resolved!.Images ?? [];
         if (plan.Inventory.Rollback!.Undoes is not null)

@@ -79,6 +79,17 @@ public static class RollbackRules
         return plan with { Items = [.. plan.Items, .. doubts.DistinctBy(row => row.Name)] };
     }
 
+    /// <summary>Adds a row for each tag that runs before and after the rollback, and may have moved unseen.</summary>
+    public static RestorePlan AddUnknownTags(RestorePlan plan)
+    {
+        const string Reason = "its digest in the restored state is unknown, so the tag may stand for newer code";
+        var rows =
+            from image in RollbackChanges.Of(plan).RunningAgain.Select(run => run.Image).Distinct()
+            where !image.Contains('@', StringComparison.Ordinal) && MovedTag.WantedFor(plan, image) is []
+            select new RestoreItem(RestoreParts.Objects, $"image {image}").AtBest(ItemState.NotChecked, Reason);
+        return plan with { Items = [.. plan.Items, .. rows] };
+    }
+
     /// <returns>Null if it restores no files.</returns>
     internal static DateTimeOffset? OldestFilesOf(RestorePlan plan) =>
         plan.Items.Where(item => item.Part == RestoreParts.Volumes).Min(item => item.Moment);
