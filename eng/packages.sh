@@ -13,7 +13,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 packages_for() {
   case "$1" in
     quickstart) echo "ca-certificates" ;;
-    tests) echo "ca-certificates curl jq docker.io debootstrap age zstd bzip2 xz-utils unzip openssl s3cmd awscli python3-jsonschema python3-pymongo systemd-container iproute2 openssh-client postgresql sqlite3 locales musl-tools bindfs prometheus-alertmanager chromium shellcheck" ;;
+    tests) echo "ca-certificates curl jq docker.io debootstrap age zstd bzip2 xz-utils unzip openssl s3cmd awscli python3-jsonschema python3-pymongo systemd-container iproute2 openssh-client postgresql sqlite3 locales musl-tools bindfs patroni python3-etcd pgbackrest libfaketime prometheus-alertmanager chromium shellcheck" ;;
     node) echo "gcc libc6-dev binutils" ;;
     node-arm64) echo "clang-14 gcc-aarch64-linux-gnu libc6-dev-arm64-cross" ;;
     lintian) echo "lintian" ;;

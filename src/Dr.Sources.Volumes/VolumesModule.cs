@@ -101,6 +101,8 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
 
     public ISharedObjects SharedObjects => _objects;
 
+    public IDatabaseLogs DatabaseLogs => new VolumeLogs(tools, Engines);
+
     public async Task<IReadOnlyList<Finding>> CheckSharedAsync(
         RestoreSource.FromPoint source,
         CancellationToken cancellationToken

@@ -13,7 +13,7 @@ public sealed partial class EngineTests
     {
         var naming =
             from file in CodeFiles("src/Dr.Sources.Volumes")
-            where Path.GetDirectoryName(Path.GetDirectoryName(file)) != Path.Combine(s_volumes, "Engines")
+            where Path.GetRelativePath(s_volumes, file).Split('/') is not ["Engines", _, _, ..]
             let code = Comment().Replace(File.ReadAllText(file), "")
             from engine in BuiltInEngines.Catalog.All
             // A name begins a word, or a part of an identifier. The prefix also finds "postgres".

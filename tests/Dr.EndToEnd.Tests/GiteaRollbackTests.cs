@@ -29,6 +29,7 @@ public sealed class GiteaRollbackTests : IAsyncDisposable
         await Gitea.AddAsync("before");
         await _site.ProtectAsync();
         using var service = await _site.FollowAsync();
+        await Gitea.AwaitFollowedAsync();
         var point = (await _site.RunAsync("dr-service backup prod --json")).AssertExitCode(0).Json["id"];
         var good = await ReadStateAsync();
         await Gitea.UpgradeAsync(BadUpgrade);

@@ -1,6 +1,7 @@
 using Dr.Infrastructure.Yaml;
 using Dr.Modules.Sandboxes;
 using Dr.Modules.Sources;
+using Dr.Modules.Topology;
 using Dr.Pipelines.Age;
 using Dr.Protection;
 using Dr.Retention;
@@ -56,7 +57,10 @@ public sealed record ClusterOptions
             RecipientsFile = section.OptionalPath("recipientsFile"),
             Objective = ObjectiveBinding.Bind(section.SectionOrEmpty("objective")),
             Schedule = ScheduleBinding.Bind(section.SectionOrEmpty("schedule"), schedule),
-            Continuous = section.Section("continuous", ContinuousOptions.Bind),
+            Continuous = section.Section(
+                "continuous",
+                continuous => ContinuousOptions.Bind(continuous, section.Has(RestoreParts.Volumes))
+            ),
             Retention = RetentionBinding.Bind(section.SectionOrEmpty("retention")),
             Proof = ProofOptions.Bind(section.SectionOrEmpty("proof"), new PartCatalog(modules).All),
         };

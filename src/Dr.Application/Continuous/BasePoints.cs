@@ -76,7 +76,7 @@ internal sealed class BasePoints(CatalogListing listing, RestoreMoment moment)
     )
     {
         var windows = (await CoveredWindow.ReadAsync(segments, listing.UsableSince(), cancellationToken))
-            .Where(window => (part ?? window.Source) == window.Source)
+            .Where(window => window.Source != StreamIndex.Source && (part ?? window.Source) == window.Source)
             .ToList();
         var before = windows.FindLast(window => !(window.From > moment.Time));
         var nearest = new[] { before, windows.Find(window => window.From > moment.Time) }

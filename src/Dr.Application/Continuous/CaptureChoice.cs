@@ -24,7 +24,7 @@ public sealed class CaptureChoice(ConfiguredPoints points, IReadOnlyList<ISource
         {
             var added = await module.AddCapturesAsync(new(source, points.Trusted, scope), cancellationToken);
             source = added.Manifest is null ? source : source.With(added.Manifest);
-            if (added.NewerUntil is { } until)
+            if (added.NewerUntil is { } until && until > source.Request.NewerChanges.GetValueOrDefault(module.Name))
             {
                 source = source with
                 {
@@ -81,6 +81,7 @@ public sealed class CaptureChoice(ConfiguredPoints points, IReadOnlyList<ISource
             {
                 Request = source.Request with
                 {
+                    Time = at,
                     Moments = new Dictionary<string, SourceMoment>(source.Request.Moments) { [module.Name] = moment },
                 },
             };

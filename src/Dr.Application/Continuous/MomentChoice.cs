@@ -112,8 +112,8 @@ public sealed class MomentChoice(
                 cancellationToken
             )
         )
-            .Values.Where(end => end.Until > point.CompletedAt)
-            .ToDictionary(end => end.Source, end => end.Until);
+            .Values.Where(end => end.Until > point.CompletedAt && end.Index is not { Streams: [] })
+            .ToDictionary(end => end.Index is null ? end.Source : RestoreParts.Volumes, end => end.Until);
 
     /// <summary>The same replays as those of an earlier process.</summary>
     /// <exception cref="DrException">Their segments are gone.</exception>

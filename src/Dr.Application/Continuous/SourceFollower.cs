@@ -39,6 +39,18 @@ public sealed class SourceFollower(
     /// <summary>Returns only by cancellation.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        try
+        {
+            await RepeatAsync(cancellationToken);
+        }
+        finally
+        {
+            await source.Feed.ReleaseAsync();
+        }
+    }
+
+    private async Task RepeatAsync(CancellationToken cancellationToken)
+    {
         while (true)
         {
             try
@@ -139,6 +151,7 @@ public sealed class SourceFollower(
                 return last;
             }
 
+            await source.Feed.ReleaseAsync();
             await Task.Delay(Every, clock, cancellationToken);
             while (await store.Reader.FirstIntactAsync(chain, [last.Number + 1], cancellationToken) is { } newer)
             {
@@ -155,16 +168,20 @@ public sealed class SourceFollower(
     )
     {
         var (point, position) = (await store.ListPointsAsync(cancellationToken))
-            .Points.Where(entry => entry.OwnState != PointState.Suspect && entry.Point.HasUsable(source.Name))
+            .Points.Where(entry =>
+                entry.OwnState != PointState.Suspect && (source.Log is null || entry.Point.HasUsable(source.Name))
+            )
             .Where(entry => ended is null || (entry.Point.Id > ended.Id && !(entry.Point.StartedAt <= last?.ReadUntil)))
-            .Select(entry => (entry.Point, source.Log.PositionOf(entry.Point.Manifest)))
+            .Select(entry =>
+                (entry.Point, source.Log is null ? StreamIndex.Position : source.Log.PositionOf(entry.Point.Manifest))
+            )
             .FirstOrDefault();
         if (position is null)
         {
             return null;
         }
 
-        var moment = point.MomentOf(source.Name) ?? SegmentHeader.UnknownTime;
+        var moment = source.Log is null ? point.StartedAt : point.MomentOf(source.Name) ?? SegmentHeader.UnknownTime;
         return FirstOf(point.Id, moment, position) with
         {
             Replica = moment == point.StartedAt ? null : new ReplicaState { ReadUntil = point.StartedAt },
@@ -189,7 +206,8 @@ public sealed class SourceFollower(
 }
 
 /// <summary>A source whose changes are followed.</summary>
-public sealed record FollowedSource(string Name, IChangeLog Log, IChangeFeed Feed, ContinuousOptions Options)
+/// <param name="Log">Null for the <see cref="StreamIndex"/>.</param>
+public sealed record FollowedSource(string Name, IChangeLog? Log, IChangeFeed Feed, ContinuousOptions Options)
 {
     /// <summary>Empty if the cluster has no continuous protection.</summary>
     public static IEnumerable<FollowedSource> Of(

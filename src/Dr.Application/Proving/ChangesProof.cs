@@ -11,6 +11,7 @@ using Dr.Modules.Sources;
 using Dr.Proofs;
 using Dr.Recovery;
 using Dr.Runs;
+using Dr.Segments;
 
 namespace Dr.Application.Proving;
 
@@ -47,7 +48,7 @@ internal sealed class ChangesProof(
         var followed = (await points.Segments.OutlineAsync(null, cancellationToken))
             .Select(chain => chain.Source)
             .Distinct()
-            .Where(point.HasUsable)
+            .Where(source => source == StreamIndex.Source || point.HasUsable(source))
             .ToList();
         if (followed.Count == 0)
         {
@@ -80,8 +81,53 @@ internal sealed class ChangesProof(
             );
         }
 
+        foreach (
+            var report in followed.Contains(StreamIndex.Source)
+                ? await ProveDatabasesAsync(point, cancellationToken)
+                : []
+        )
+        {
+            covered.AddRange(report.Covered);
+            findings.AddRange(report.Findings);
+        }
+
         return new ChangesReport(covered, findings);
     }
+
+    private async Task<List<ChangesReport>> ProveDatabasesAsync(
+        RecoveryPoint point,
+        CancellationToken cancellationToken
+    )
+    {
+        var reports = new List<ChangesReport>();
+        var source = new RestoreSource.FromPoint(point, points.Opening()) { Catalog = points.Catalog };
+        foreach (
+            var module in _modules.Where(module => module.DatabaseLogs is not null && point.HasUsable(module.Name))
+        )
+        {
+            await using var sandbox = await Sandbox.OpenAsync(folder, environment.Clock);
+            reports.Add(
+                await module.DatabaseLogs!.ProveAsync(
+                    ContextOf(module, sandbox, point.Manifest),
+                    source,
+                    progress,
+                    cancellationToken
+                )
+            );
+        }
+
+        return reports;
+    }
+
+    private ProofContext ContextOf(ISourceModule module, Sandbox sandbox, Manifest manifest) =>
+        new(
+            manifest,
+            sandbox,
+            options,
+            new ServerPrograms(environment.Variable("PATH")),
+            new SkippedParts(new PartCatalog(_modules).DefinitionsIn(manifest), options, [module.Name]),
+            environment.Random
+        );
 
     private async Task<IReadOnlyList<Finding>> EvaluateAsync(
         ISourceModule module,
@@ -168,17 +214,9 @@ internal sealed class ChangesProof(
     {
         var manifest = source.Point.Manifest;
         var catalog = new PartCatalog(_modules);
-        var skipped = new SkippedParts(catalog.DefinitionsIn(manifest), options, [module.Name]);
-        var context = new ProofContext(
-            manifest,
-            sandbox,
-            options,
-            new ServerPrograms(environment.Variable("PATH")),
-            skipped,
-            environment.Random
-        );
+        var context = ContextOf(module, sandbox, manifest);
         var inventory = new Inventory(manifest.Cluster, []);
-        inventory = skipped.IsTried(module.Name)
+        inventory = context.Skipped.IsTried(module.Name)
             ? await module.PrepareProofAsync(context, inventory, cancellationToken)
             : inventory;
         if (catalog.PlacedIn(inventory).Count == 0)
@@ -215,13 +253,4 @@ internal sealed class ChangesProof(
             Unsealed = unsealed,
         };
     }
-}
-
-/// <summary>The result of proving the changes that lead to a point. It does not affect the point's state.</summary>
-public sealed record ChangesReport(IReadOnlyList<CoveredPart> Covered, IReadOnlyList<Finding> Findings)
-{
-    public ErrorCode? Outcome =>
-        Findings.Any(finding => finding.IsDamage) ? ErrorCode.Damaged
-        : Findings.Any(finding => finding.IsDegrading) ? ErrorCode.Degraded
-        : null;
 }

@@ -3,6 +3,7 @@ using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Manifests;
+using Dr.Modules.Sources;
 using Dr.Proofs;
 using Dr.Signing;
 using Dr.Stores;

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Dr.Errors;
 using Dr.Findings;
+using Dr.Modules.Sources;
 using Dr.Proofs;
 
 namespace Dr.Application.Proving;

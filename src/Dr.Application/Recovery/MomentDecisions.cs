@@ -48,7 +48,7 @@ public static class MomentDecisions
                 : new Decision(
                     $"moment of {module.Name}",
                     point.Request.Moments.GetValueOrDefault(module.Name) is { ExactItems: not null } captured
-                        ? $"each has its last backup before the moment; the oldest is from {RestoreMoment.Text(captured.Reached)}"
+                        ? $"each starts from its last backup before the moment; the oldest is from {RestoreMoment.Text(captured.Reached)}"
                         : $"that of point {point.Point.Id}, {RestoreMoment.Text(SourceMoment.ForPoint(module.Name, point.Point).Reached)}",
                     point.Request.Moments.GetValueOrDefault(module.Name)?.Shortfall
                         ?? "no later changes of it are stored"

@@ -64,7 +64,10 @@ internal static class RequestedItems
 
     private static RestoreItem AtMoment(RestoreItem item, RestoreSource.FromPoint source)
     {
-        if (item.Moment is not null && source.Request.Moments.TryGetValue(item.Part, out var moment))
+        if (
+            item is { Moment: not null, HasOwnLog: false }
+            && source.Request.Moments.TryGetValue(item.Part, out var moment)
+        )
         {
             item =
                 item.State == ItemState.Older || moment.ExactItems is not null

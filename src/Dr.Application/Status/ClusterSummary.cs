@@ -52,15 +52,22 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
         using var points = new ConfiguredPoints(configuration, cluster, invocation.ProgramEnvironment);
         try
         {
-            var (seen, runs, drills) = await invocation.WaitForAsync(
+            var (seen, runs, drills, databases) = await invocation.WaitForAsync(
                 points.Reader.Description,
                 StoreReading.ReadAsync(configuration, cluster, points, invocation.ProgramEnvironment, cancellationToken)
             );
             var usable = seen.Listing.UsableSince();
-            var copies = await CopiesAsync(points, usable, CoveredWindow.Of(runs, usable));
+            var copies = await CopiesAsync(
+                points,
+                usable,
+                [.. CoveredWindow.Of(runs, usable), .. databases.IndexWindow]
+            );
             seen = seen.With(seen.Newest?.Point.Manifest.Findings.Where(PointGaps.IsInconsistency) ?? [])
                 .WithRefillFrom(copies.Where(copy => copy.Newest is not null).MaxBy(copy => copy.Newest)?.Name);
-            var verdict = ClusterVerdict.Of(seen, cluster.Continuous, [.. copies.SelectMany(Behind)], seen.At);
+            var lags = cluster.Continuous is { Databases: true } options
+                ? databases.FindingsAt(seen.At, options, seen.Newest?.Point.CompletedAt ?? seen.At)
+                : [];
+            var verdict = ClusterVerdict.Of(seen, cluster.Continuous, [.. lags, .. copies.SelectMany(Behind)], seen.At);
             return summary with
             {
                 State = verdict.State,
@@ -70,7 +77,7 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
                 RestoreSeconds = seen.PredictedRecovery?.TotalSeconds,
                 IsRehearsed = RecoveryPrediction.IsRehearsed(drills),
                 Copies = copies,
-                Databases = DatabaseList.Of(seen.Listing, invocation.Modules()),
+                Databases = databases.Extend(DatabaseList.Of(seen.Listing, invocation.Modules())),
                 NotProtected = SourceLosses.NotProtectedIn(seen),
                 Findings = [.. verdict.Findings.Where(finding => finding.IsDegrading)],
             };

@@ -114,6 +114,7 @@ public static class ListedCopies
         var newest = points.FirstOrDefault(entry => entry.IsComplete)?.Point.Id;
         var ends = copy
             .Runs.Select(run => run.Last)
+            .Append(copy.Databases.Index)
             .OfType<SegmentHeader>()
             .GroupBy(last => last.Source)
             .ToDictionary(source => source.Key, source => source.Last());
@@ -134,7 +135,7 @@ public static class ListedCopies
                 ? $"its point {unreadable.Subject} cannot be used"
             : seen.Sources.FirstOrDefault(source => source.IsCutOff && source.ChangesIn == source.Source) is { } cut
                 ? $"a restore cannot reach its newest changes of {cut.Source}"
-            : null;
+            : copy.Databases.Damage.FirstOrDefault()?.Message;
         var problem = loss is null ? null : $"{loss}; see `dr-restore status --store {name}`";
         return new ListedCopy(name, newest, Math.Round(lag.TotalSeconds, 3), problem, isArchived)
         {

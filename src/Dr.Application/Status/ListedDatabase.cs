@@ -1,3 +1,4 @@
+using Dr.Infrastructure.Wording;
 using Dr.Proofs;
 
 namespace Dr.Application.Status;
@@ -29,14 +30,20 @@ public sealed record ListedDatabase(string Name, IReadOnlyList<DatabaseStatus> M
                 )),
         ];
 
-    public IEnumerable<(string Label, string Text)> ToLines() =>
+    /// <param name="now">Null to leave out what would be lost.</param>
+    public IEnumerable<(string Label, string Text)> ToLines(DateTimeOffset? now = null) =>
         Members is [var only]
-            ? [(only.Name, $"{only.DescribeEngine()}, {only.Copy}; {only.DescribeChecks()}")]
+            ? [(only.Name, $"{only.DescribeEngine()}, {only.Copy}; {only.DescribeChecks()}{Loss(now)}")]
             : Members
                 .Select(member =>
                     ($"  {member.Member!.Role}", $"{member.Name}, {member.Copy}; {member.DescribeChecks()}")
                 )
-                .Prepend((Name, Summary));
+                .Prepend((Name, Summary + Loss(now)));
+
+    private string Loss(DateTimeOffset? now) =>
+        now - Members[0].Moment is { } loss
+            ? $"; loss: the last {HumanText.Duration(loss > TimeSpan.Zero ? loss : TimeSpan.Zero)}{(Members[0].FromChanges ? " (continuous)" : "")}"
+            : "";
 
     private string Count(string problem, Func<DatabaseStatus, bool> hasIt) =>
         Members.Count(hasIt) is > 0 and var count ? $", {count} {problem}" : "";

@@ -57,6 +57,22 @@ public sealed class RestoreReach(DrConfiguration configuration, ClusterOptions c
         }
     }
 
+    /// <inheritdoc cref="DatabaseReach"/>
+    public async Task<DatabaseReach> ReadDatabasesAsync(
+        SegmentReader segments,
+        CatalogListing listing,
+        CancellationToken cancellationToken
+    ) =>
+        cluster.Continuous is { Databases: true }
+            ? await DatabaseReach.ReadAsync(
+                segments,
+                listing,
+                DatabaseList.Of(listing, _modules),
+                _keys.Recipients,
+                cancellationToken
+            )
+            : DatabaseReach.None;
+
     /// <summary>Adds the moment of each source, and a finding for everything that is stored or configured and out of reach.</summary>
     public ClusterProtection AddTo(ClusterProtection seen, IReadOnlyList<SegmentRun> runs)
     {

@@ -120,7 +120,7 @@ public sealed class StatusCommand : DrCommand
         }
 
         var databases = ListedDatabase.Of(summary.Databases);
-        facts.AddRange(databases.Take(MaxDatabases).SelectMany(database => database.ToLines()));
+        facts.AddRange(databases.Take(MaxDatabases).SelectMany(database => database.ToLines(now)));
         if (databases.Count > MaxDatabases)
         {
             facts.Add(("more databases", $"{databases.Count - MaxDatabases}; --json lists all"));

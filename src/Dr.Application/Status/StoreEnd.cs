@@ -25,7 +25,7 @@ public sealed record StoreEnd(RecoveryPointId? Point, IReadOnlyDictionary<string
         {
             if (await module.FindLastCaptureAsync(points.Reader, points.Layout, cancellationToken) is { } captured)
             {
-                times[module.Name] = captured;
+                times[module.Name] = new[] { captured, times.GetValueOrDefault(StreamIndex.Source) }.Max();
             }
         }
 

@@ -10,7 +10,8 @@ namespace Dr.Application.Status;
 internal sealed record StoreReading(
     ClusterProtection Protection,
     IReadOnlyList<SegmentRun> Runs,
-    IReadOnlyList<DrillReport> Drills
+    IReadOnlyList<DrillReport> Drills,
+    DatabaseReach Databases
 )
 {
     public static async Task<StoreReading> ReadAsync(
@@ -28,6 +29,7 @@ internal sealed record StoreReading(
             .With(drills.Findings);
         var reach = new RestoreReach(configuration, cluster, environment);
         var runs = await reach.ReadChangesAsync(points.Segments, reach.StartsIn(seen), cancellationToken);
-        return new(reach.AddTo(seen, runs), runs, drills.Drills);
+        var databases = await reach.ReadDatabasesAsync(points.Segments, listing, cancellationToken);
+        return new(reach.AddTo(seen, runs).With(databases.Damage), runs, drills.Drills, databases);
     }
 }

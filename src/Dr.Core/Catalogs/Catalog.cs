@@ -29,6 +29,8 @@ public sealed class Catalog(
     private readonly ReadOnce<string, ILookup<RecoveryPointId, Hold>> _holds = new(_ => true);
     private readonly ReadOnce<string, DrillListing> _drills = new(reading => reading.IsComplete);
 
+    public IReadOnlyList<TrustedKey> Trusted => trusted;
+
     public StoreLayout Layout => layout;
 
     /// <summary>Takes over the cache of another catalog of the same cluster. A listing cannot reveal bit rot, which keeps size and time.</summary>

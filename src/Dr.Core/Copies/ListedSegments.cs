@@ -12,6 +12,9 @@ public sealed class ListedSegments(IReadOnlyList<string> sources, TimeProvider c
     private IReadOnlyList<SegmentChain>? _chains;
     private long _listedAt;
 
+    /// <summary>Whether the last update has listed everything.</summary>
+    internal bool IsFresh { get; private set; }
+
     /// <summary>Makes the next run list everything.</summary>
     public void Forget() => _chains = null;
 
@@ -20,7 +23,8 @@ public sealed class ListedSegments(IReadOnlyList<string> sources, TimeProvider c
         CancellationToken cancellationToken
     )
     {
-        if (_chains is null || clock.GetElapsedTime(_listedAt) >= s_listAllEvery)
+        IsFresh = _chains is null || clock.GetElapsedTime(_listedAt) >= s_listAllEvery;
+        if (_chains is null || IsFresh)
         {
             (_chains, _listedAt) = (await listing.ListAsync(null, cancellationToken), clock.GetTimestamp());
             return _chains;

@@ -15,6 +15,8 @@ public sealed class PointReader(IObjectReader reader, StoreLayout layout, IReadO
 
     public StoreLayout Layout => layout;
 
+    public IReadOnlyList<Identity> Identities => identities;
+
     /// <summary>Whether one of the identities is among those that an object was sealed to, as its manifest says.</summary>
     public bool CanOpen(ArtifactEntry entry) =>
         identities.Any(identity => entry.Recipients.Contains(identity.Recipient.ToString()));

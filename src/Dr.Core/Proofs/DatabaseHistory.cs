@@ -45,6 +45,7 @@ public sealed class DatabaseHistory
         {
             Version = database.Database.Version,
             Member = database.Database.Member,
+            Moment = database.Database.CapturedAt,
             LastPassed = CheckOf(results.Find(result => result.Row.State == SourceProofState.Compared).Proof),
             Failure = results is [{ Row.State: SourceProofState.Failed } last, ..] ? CheckOf(last.Proof) : null,
             Remark = _rows[name].FirstOrDefault().Row is { State: not SourceProofState.Compared } newest
@@ -106,6 +107,12 @@ public sealed record DatabaseStatus(string Name, string Engine, string Copy)
 
     /// <summary>Null unless the proofs cannot check it, or it has waited too long for its turn.</summary>
     public CheckObstacle? NotChecked { get; init; }
+
+    /// <summary>The newest state that can be restored; null if that was not determined.</summary>
+    public DateTimeOffset? Moment { get; init; }
+
+    /// <summary>Its stored log leads to that state.</summary>
+    public bool FromChanges { get; init; }
 }
 
 /// <param name="At">When the check ran.</param>

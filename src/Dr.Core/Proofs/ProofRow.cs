@@ -40,6 +40,9 @@ public sealed record DatabaseFacts(string Engine, string Copy)
     /// <summary>Null unless it is one of several members of a replicated database. A proof does not record it.</summary>
     public DatabaseMembership? Member { get; init; }
 
+    /// <summary>Of its snapshot; null in a proof.</summary>
+    public DateTimeOffset? CapturedAt { get; init; }
+
     public override string ToString() => $"{Engine} {Version}".TrimEnd();
 }
 

@@ -20,6 +20,10 @@ public sealed record RestoreItem(string Part, string Name, ItemState State = Ite
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsKept { get; init; }
 
+    /// <summary>A log of its own takes it to its moment, so the moment of its part does not apply.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasOwnLog { get; init; }
+
     public static RestoreItem Kept(string part, string name, string reason) =>
         new(part, name) { IsKept = true, Reason = reason };
 

@@ -46,6 +46,7 @@ public sealed record RestoreOutcome(ErrorCode? Code, string Headline)
                 {
                     null => item.AtBest(ItemState.NotRestored, "no step reported it as restored"),
                     { IsKept: true } kept => kept,
+                    { HasOwnLog: true } row => item.AtBest(row.State, row.Reason) with { Moment = row.Moment },
                     var row => item.AtBest(row.State, row.Reason),
                 }
             ),

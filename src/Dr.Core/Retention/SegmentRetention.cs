@@ -137,7 +137,9 @@ public sealed class SegmentRetention(
             from entry in listing.Points
             where entry.State != PointState.Suspect && entry.Point.Id >= chain.Id
             where entry.Point.Id == chain.Id || entry.Point.StartedAt <= last.Until
-            let position = positionOf(chain.Source, entry.Point.Manifest)
+            let position = chain.Source == StreamIndex.Source
+                ? StreamIndex.Position
+                : positionOf(chain.Source, entry.Point.Manifest)
             where position?.Log == first.From.Log && position.Offset >= first.From.Offset
             select (entry.Point, position.Offset)
         ).ToList();

@@ -15,4 +15,7 @@ public interface IChangeFeed
     /// <exception cref="GapException">The next transaction cannot be had.</exception>
     /// <exception cref="DrException">The source or the store failed; another call may succeed.</exception>
     Task FollowAsync(SegmentWriter writer, TimeSpan every, CancellationToken cancellationToken);
+
+    /// <summary>Ends what it keeps running between the calls of <see cref="FollowAsync"/>, because another instance follows or Dr stops.</summary>
+    Task ReleaseAsync() => Task.CompletedTask;
 }

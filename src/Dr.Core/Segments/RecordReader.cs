@@ -9,10 +9,11 @@ namespace Dr.Segments;
 
 /// <summary>Reads the records of segments. Each segment is verified before any of its records is returned.</summary>
 /// <param name="scratch">Creates an empty temporary stream.</param>
-internal sealed class RecordReader(SegmentReader segments, IReadOnlyList<Identity> identities, Func<Stream> scratch)
+public sealed class RecordReader(SegmentReader segments, IReadOnlyList<Identity> identities, Func<Stream> scratch)
 {
     // A segment up to this size takes one request, and a larger one two.
     private const int SingleRequestBytes = 256 << 10;
+    private const int ReadAheadBytes = 64 << 20;
 
     /// <summary>The records of segments whose headers are verified.</summary>
     /// <exception cref="IntegrityException">The data of a segment is damaged.</exception>
@@ -27,6 +28,28 @@ internal sealed class RecordReader(SegmentReader segments, IReadOnlyList<Identit
                 SegmentReader.AtOnce / 2
             )
             .SelectMany(segment => segment.ReadOnce());
+
+    /// <summary>The plain data of segments whose headers are verified. Each stream is valid until the next is requested.</summary>
+    /// <exception cref="IntegrityException">The data of a segment is damaged.</exception>
+    public async IAsyncEnumerable<(SegmentHeader Header, Stream Plain)> OpenAllAsync(
+        IReadOnlyList<SegmentHeader> headers,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        var average = headers.Sum(header => header.PlainSize) / Math.Max(1, headers.Count);
+        var opened = ReadAhead.InOrderAsync(
+            headers,
+            header => Task.Run(() => OpenAsync(header, null, cancellationToken), cancellationToken),
+            (int)Math.Clamp(ReadAheadBytes / (average + 1), 2, SegmentReader.AtOnce / 2)
+        );
+        await foreach (var segment in opened)
+        {
+            using (segment)
+            {
+                yield return (segment.Header, segment.Plain);
+            }
+        }
+    }
 
     /// <summary>The records of all segments from one to another. Verifies the chain between them on the way.</summary>
     /// <param name="verified">Called for each header, before its records are returned.</param>
@@ -60,6 +83,20 @@ internal sealed class RecordReader(SegmentReader segments, IReadOnlyList<Identit
                     ? throw SignedHeader.Damaged(segments.KeyOf(header), "was replaced while it was being read")
                 : header.StoredDigest is null ? new OpenSegment(header, Stream.Null)
                 : await OpenAsync(header, stored, cancellationToken);
+        }
+    }
+
+    /// <summary>Otherwise a restore would fail only after it has changed its target.</summary>
+    /// <exception cref="KeyException">No identity opens one of them.</exception>
+    public void RefuseClosed(List<SegmentHeader> needed)
+    {
+        var held = identities.Select(identity => $"{identity.Recipient}").ToList();
+        if (needed.Find(header => header.StoredDigest is not null && !header.IsSealedToAny(held)) is { } closed)
+        {
+            throw new KeyException(
+                $"cannot open the changes of {closed.Subject ?? closed.Source} after {RestoreMoment.Text(closed.Since)}: they are encrypted to {closed.SealedTo}",
+                $"use a newer rescue kit or add that identity; otherwise restore with `--at {RestoreMoment.Text(closed.Since)}`"
+            );
         }
     }
 

@@ -77,7 +77,7 @@ public sealed class ReplayPlanner(
     {
         var needed = path.Headers.Where(header => header.From.Offset < end || header.To.Offset == end).ToList();
         var late = new ConcurrentDictionary<long, (long From, long To)>();
-        RefuseClosed(needed);
+        _records.RefuseClosed(needed);
         needed.ForEach(Verified);
         return new ChangeReplay(start, end, reached, stop => Read(DateTimeOffset.MinValue, stop))
         {
@@ -104,19 +104,6 @@ public sealed class ReplayPlanner(
             {
                 late[header.Number] = (header.From.Offset, header.To.Offset);
             }
-        }
-    }
-
-    // Otherwise the restore would fail only after it has changed its target.
-    private void RefuseClosed(List<SegmentHeader> needed)
-    {
-        var held = identities.Select(identity => $"{identity.Recipient}").ToList();
-        if (needed.Find(header => header.StoredDigest is not null && !header.IsSealedToAny(held)) is { } closed)
-        {
-            throw new KeyException(
-                $"cannot open the changes of {closed.Source} after {RestoreMoment.Text(closed.Since)}: they are encrypted to {closed.SealedTo}",
-                $"use a newer rescue kit or add that identity; otherwise restore with `--at {RestoreMoment.Text(closed.Since)}`"
-            );
         }
     }
 

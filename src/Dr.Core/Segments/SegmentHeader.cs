@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using Dr.Leases;
 
@@ -56,6 +57,18 @@ public sealed record SegmentHeader
 
     /// <summary>Why the chain ends here; null if it may continue.</summary>
     public string? Gap { get; init; }
+
+    /// <summary>In <see cref="StreamIndex"/>: how far the log of each database is stored.</summary>
+    public StreamIndex? Index { get; init; }
+
+    /// <summary>In the log of a database: its name.</summary>
+    public string? Subject { get; init; }
+
+    /// <summary>In the log of a database: when the first backup was completed that its chain continues; null until then.</summary>
+    public DateTimeOffset? CoveredFrom { get; init; }
+
+    /// <summary>In the log of a database: what its source needs to continue and to replay it.</summary>
+    public JsonElement? Facts { get; init; }
 
     public required DateTimeOffset WrittenAt { get; init; }
 

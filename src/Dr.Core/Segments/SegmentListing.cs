@@ -59,6 +59,26 @@ public sealed class SegmentListing(IObjectReader reader, StoreLayout layout)
                 : chain;
     }
 
+    /// <summary>The names of the databases' logs that begin with a text. Each takes at most one request.</summary>
+    public async Task<IReadOnlyList<string>> ListStreamsAsync(string start, CancellationToken cancellationToken)
+    {
+        var names = new SortedSet<string>(StringComparer.Ordinal);
+        var after = "";
+        while (true)
+        {
+            var page = await reader.ListPageAsync(layout.StreamsPrefix + start, after, cancellationToken);
+            names.UnionWith(page.Entries.Select(entry => layout.SegmentOf(entry.Key)?.Source).OfType<string>());
+            if (page.IsLast)
+            {
+                return [.. names];
+            }
+
+            // The id of a chain begins with a digit.
+            var last = page.Entries[^1].Key;
+            after = layout.SegmentOf(last) is { } segment ? $"{layout.SegmentsOf(segment.Source)}z" : $"{last}";
+        }
+    }
+
     /// <summary>The segments of a chain that exist from one number to another; null if there are none.</summary>
     public async Task<SegmentChain?> ListRangeAsync(
         SegmentChain chain,
@@ -126,7 +146,7 @@ public sealed class SegmentListing(IObjectReader reader, StoreLayout layout)
             : await ListAsync(source, cancellationToken);
     }
 
-    private string PrefixOf(string? source) => layout.SegmentsPrefix + (source is null ? "" : $"{source}/");
+    private string PrefixOf(string? source) => source is null ? layout.SegmentsPrefix : layout.SegmentsOf(source);
 
     private async Task<long> SkipAsync(
         string source,

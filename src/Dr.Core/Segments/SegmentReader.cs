@@ -13,6 +13,9 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
     // A header has about 800 bytes.
     private const int MaxHeaderBytes = 16 << 10;
 
+    // An index has about 250 bytes for each database, and no data.
+    private const int MaxIndexBytes = 1 << 20;
+
     // A day has 8,640 segments, and each request to a remote store takes tens of milliseconds.
     internal const int AtOnce = 64;
 
@@ -33,7 +36,14 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
 
     /// <exception cref="IntegrityException">The segment is missing, changed, or belongs elsewhere.</exception>
     public async Task<SegmentHeader> ReadAsync(SegmentChain chain, long number, CancellationToken cancellationToken) =>
-        (await ReadStartAsync(chain, number, MaxHeaderBytes, cancellationToken)).Header;
+        (
+            await ReadStartAsync(
+                chain,
+                number,
+                chain.Source == StreamIndex.Source ? MaxIndexBytes : MaxHeaderBytes,
+                cancellationToken
+            )
+        ).Header;
 
     /// <summary>Reads the header and what follows it with one request.</summary>
     /// <returns>The header, and the sealed data if the object is shorter than <paramref name="maxBytes"/>.</returns>
@@ -79,7 +89,7 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
         var length = await tapped.ReadAtLeastAsync(head, head.Length, throwOnEndOfStream: false, cancellationToken);
         var data = Digest.FromHash(await SHA256.HashDataAsync(tapped, cancellationToken));
         return
-            SignedHeader.Parse(head.AsSpan(0, length), key, trusted) == header
+            SignedHeader.Parse(head.AsSpan(0, length), key, trusted).OwnDigest == header.OwnDigest
             && data == (header.StoredDigest ?? Digest.Of([]))
             ? (header, whole.Current())
             : throw SignedHeader.Damaged(key, "has other data than its header records");

@@ -28,7 +28,7 @@ public sealed class SegmentSigner(
     /// <param name="data">Plain records, from the start of the stream.</param>
     /// <returns>The header as it was stored.</returns>
     /// <exception cref="StoreException">Kind <see cref="StoreErrorKind.AlreadyExists"/> if another process wrote that number first.</exception>
-    internal async Task<SegmentHeader> PutAsync(SegmentHeader header, Stream data, CancellationToken cancellationToken)
+    public async Task<SegmentHeader> PutAsync(SegmentHeader header, Stream data, CancellationToken cancellationToken)
     {
         // A new header has the values of the previous one.
         var sealedTo = string.Join(' ', recipients);

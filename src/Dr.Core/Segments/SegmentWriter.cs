@@ -34,6 +34,16 @@ public sealed class SegmentWriter : IDisposable
     /// <summary>A record with an earlier time gets this one.</summary>
     public DateTimeOffset NewestRecord { get; private set; }
 
+    /// <inheritdoc cref="SegmentHeader.Index"/>
+    public StreamIndex? Index
+    {
+        get => _next.Index;
+        set => _next = _next with { Index = value };
+    }
+
+    /// <summary>The header of the next segment, as far as it is known.</summary>
+    public SegmentHeader Next => _next;
+
     public ChangeFingerprints Fingerprints => _signer.Fingerprints;
 
     /// <summary>The header of an empty segment that follows another.</summary>

@@ -33,6 +33,9 @@ public sealed record StoreLayout(string Prefix, ClusterName Cluster)
 
     public string SegmentsPrefix => $"{Root}segments/";
 
+    /// <summary>The logs of single databases. They are apart, so that a listing of the sources' logs does not grow with them.</summary>
+    public string StreamsPrefix => $"{Root}streams/segments/";
+
     /// <summary>The programs that were copied from the cluster.</summary>
     public string ToolsPrefix => $"{Root}tools/";
 
@@ -65,12 +68,16 @@ public sealed record StoreLayout(string Prefix, ClusterName Cluster)
 
     public ObjectKey Lease(long number) => ObjectKey.Parse($"{LeasesPrefix}{number:D12}.json");
 
-    public ObjectKey Segment(string source, RecoveryPointId chain, long number) =>
-        ObjectKey.Parse($"{SegmentsPrefix}{source}/{chain}/{number:D12}{SegmentSuffix}");
+    /// <param name="stream">The name of a source, or that of a database's log, which has a dot.</param>
+    public string SegmentsOf(string stream) => $"{(stream.Contains('.') ? StreamsPrefix : SegmentsPrefix)}{stream}/";
 
-    /// <summary>The reverse of <see cref="Segment"/> for a key under <see cref="SegmentsPrefix"/>; null for any other key there.</summary>
+    public ObjectKey Segment(string stream, RecoveryPointId chain, long number) =>
+        ObjectKey.Parse($"{SegmentsOf(stream)}{chain}/{number:D12}{SegmentSuffix}");
+
+    /// <summary>The reverse of <see cref="Segment"/>; null for any other key.</summary>
     public (string Source, RecoveryPointId Chain, long Number)? SegmentOf(ObjectKey key) =>
-        key.ToString()[SegmentsPrefix.Length..].Split('/') is [var source, var chain, { Length: 16 } name]
+        key.ToString().Split('/') is [.., var source, var chain, { Length: 16 } name]
+        && key.ToString() == $"{SegmentsOf(source)}{chain}/{name}"
         && RecoveryPointId.TryParse(chain, out var id)
         && name.EndsWith(SegmentSuffix, StringComparison.Ordinal)
         && long.TryParse(name.AsSpan(0, 12), NumberStyles.None, CultureInfo.InvariantCulture, out var number)

@@ -27,6 +27,42 @@ public sealed class HistoryListing(StoredHistory history)
         CancellationToken cancellationToken
     )
     {
+        var databases =
+            DatabaseChanges.ScopeOf(query) is { } scope && history.PointsWith(RestoreParts.Volumes).Count > 0
+                ? await history.Logs.ReadAsync(scope, since, cancellationToken)
+                : [];
+        var hasOthers =
+            databases.Count == 0
+            || history.PointsWith(history.SourceOf(query?.Part ?? RestoreParts.Objects)).Count > 0
+            || (query is null && Everything() is not [null]);
+        var report = hasOthers
+            ? await ListPartsAsync(query, since, cancellationToken)
+            : new(since, new Dictionary<string, DateTimeOffset>(), [], 0);
+        var byClaim = databases
+            .GroupBy(database => $"pvc/{database.Claim}")
+            .Select(same => (same.Key, Newest: same.MaxBy(database => database.Until)!))
+            .ToList();
+        return report with
+        {
+            Entries =
+            [
+                .. report.Entries.Concat(databases.SelectMany(DatabaseChanges.EntriesOf)).OrderBy(entry => entry.Time),
+            ],
+            Until = report
+                .Until.Concat(byClaim.ToDictionary(pair => pair.Key, pair => pair.Newest.Until))
+                .ToDictionary(),
+            UnbrokenSince = byClaim
+                .Where(pair => pair.Newest.UnbrokenSince > since)
+                .ToDictionary(pair => pair.Key, pair => pair.Newest.UnbrokenSince),
+        };
+    }
+
+    private async Task<HistoryReport> ListPartsAsync(
+        ItemPath? query,
+        DateTimeOffset since,
+        CancellationToken cancellationToken
+    )
+    {
         var until = new Dictionary<string, DateTimeOffset>();
         var changes = new List<HistoryChange>();
         var isKnown = query is not { Name.Length: > 0 };

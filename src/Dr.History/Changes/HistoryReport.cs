@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Browsing;
+using Dr.Sources.Volumes.Format;
 
 namespace Dr.History.Changes;
 
@@ -18,6 +19,10 @@ public sealed record HistoryReport(
     /// <summary>By part: where the history that Dr could read begins, if that is after <see cref="Since"/>.</summary>
     public IReadOnlyDictionary<string, DateTimeOffset> UnknownBefore { get; init; } =
         new Dictionary<string, DateTimeOffset>();
+
+    /// <summary>By claim: since when the log of its database has no gap, if that is after <see cref="Since"/>.</summary>
+    public IReadOnlyDictionary<string, DateTimeOffset> UnbrokenSince { get; init; } =
+        new Dictionary<string, DateTimeOffset>();
 }
 
 /// <summary>The changes of one Helm command, or changes of one kind that follow each other closely.</summary>
@@ -32,7 +37,13 @@ public sealed record HistoryEntry(DateTimeOffset Time, string Before, IReadOnlyL
 public sealed record HistoryChange(string Part, string Name, ChangeType Change, DateTimeOffset Time)
 {
     /// <summary>It was found by comparing two points, so it happened at some time before <see cref="Time"/>.</summary>
-    public bool IsCompared => After is null;
+    public bool IsCompared => After is null && Operation is null;
+
+    /// <summary>For a database on a volume: what the transaction did. Otherwise null.</summary>
+    public LogEventKind? Operation { get; init; }
+
+    /// <summary>For such a database: <c>DATABASE.SCHEMA.TABLE</c>, or the name of a dropped database.</summary>
+    public string? Table { get; init; }
 
     /// <summary>Whether rows were inserted, updated or deleted, and not the table itself.</summary>
     public bool IsOfRows { get; init; }

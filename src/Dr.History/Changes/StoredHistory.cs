@@ -12,6 +12,7 @@ using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Proofs;
 using Dr.Sources.Kubernetes.Model;
+using Dr.Sources.Volumes.Logs;
 
 namespace Dr.History.Changes;
 
@@ -28,6 +29,10 @@ public sealed class StoredHistory(
     private readonly MomentChoice _choice = new(points, modules, scratch, clock) { DefersVerification = true };
 
     internal string Scratch => scratch;
+
+    public ConfiguredPoints Points => points;
+
+    internal LogHistory Logs => field ??= new(points.Segments, points.ReadIdentities(), scratch, clock);
 
     /// <inheritdoc cref="PartDefinition.HasHistory"/>
     internal IEnumerable<string> OtherParts => new PartCatalog(modules).WithHistory;

@@ -31,6 +31,9 @@ public sealed record HostCommand(IReadOnlyList<string> Arguments)
     /// <summary>While the command runs on an SSH host, that loopback port there leads to this loopback port here.</summary>
     public (int There, int Here)? Forward { get; init; }
 
+    /// <summary>It gets an SSH connection of its own, because sshd allows only ten commands at once on the shared one.</summary>
+    public bool IsLongLived { get; init; }
+
     /// <summary>A POSIX shell script; its parameters are <c>$1</c>, <c>$2</c>, … and need no quoting.</summary>
     public static HostCommand Shell(string script, params IReadOnlyList<string> parameters) =>
         new(["/bin/sh", "-c", script, "sh", .. parameters]);

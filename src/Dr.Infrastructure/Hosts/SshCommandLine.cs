@@ -22,18 +22,25 @@ public sealed class SshCommandLine(string name, SshAccess access, string program
 
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
+    private static readonly string[] s_notShared = ["-oControlMaster=no", "-oControlPath=none"];
+
     // A connection outlives its process. Another process may be in another network, where the same address is another machine.
     private static readonly string s_process = $"{Environment.ProcessId} {TimeProvider.System.GetTimestamp()}";
 
     /// <param name="arguments">The remote command; each argument arrives unchanged.</param>
     /// <param name="forward">See <see cref="HostCommand.Forward"/>.</param>
-    public IReadOnlyList<string> Of(IReadOnlyList<string> arguments, (int There, int Here)? forward = null)
+    public IReadOnlyList<string> Of(
+        IReadOnlyList<string> arguments,
+        (int There, int Here)? forward = null,
+        bool isLongLived = false
+    )
     {
         string[] root = access.Sudo ? ["sudo", "-n", "--"] : [];
         string[] remote = [.. root, "/bin/sh", "-c", Wrapper, "sh", .. arguments];
         return
         [
             program,
+            .. isLongLived || forward is not null ? s_notShared : [],
             .. Forwarding(forward),
             .. Options(),
             "--",
@@ -48,14 +55,7 @@ public sealed class SshCommandLine(string name, SshAccess access, string program
     // ssh takes the first value of each option. The connection is not shared, because the forward must end with the command.
     private static string[] Forwarding((int There, int Here)? forward) =>
         forward is var (there, here)
-            ?
-            [
-                "-oControlMaster=no",
-                "-oControlPath=none",
-                "-oClearAllForwardings=no",
-                "-oExitOnForwardFailure=yes",
-                $"-R127.0.0.1:{there}:127.0.0.1:{here}",
-            ]
+            ? ["-oClearAllForwardings=no", "-oExitOnForwardFailure=yes", $"-R127.0.0.1:{there}:127.0.0.1:{here}"]
             : [];
 
     private IEnumerable<string> Options() =>

@@ -57,7 +57,7 @@ internal sealed partial class SshHost(string name, SshAccess access, TimeProvide
     public async Task<HostResult> RunAsync(HostCommand command, CancellationToken cancellationToken)
     {
         var marked = command with { OutputLimit = command.OutputLimit + MarkSize };
-        var child = marked.AsChild(_line.Of(command.Arguments, command.Forward), clock);
+        var child = marked.AsChild(_line.Of(command.Arguments, command.Forward, command.IsLongLived), clock);
         var result = await RunAsync(child, cancellationToken) ?? throw command.Late(name);
         return result.Error.StartsWith($"{Mark}{Absent}\n", StringComparison.Ordinal)
             ? throw command.NotThere(name, null)

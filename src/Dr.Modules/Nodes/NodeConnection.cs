@@ -118,6 +118,7 @@ internal sealed class NodeConnection : IAsyncDisposable
         {
             Pipes = (_toNode.Reader.AsStream(), _fromNode.Writer.AsStream()),
             Forward = options.Forward,
+            IsLongLived = options.IsLongLived,
             Timeout = Timeout.InfiniteTimeSpan,
         };
         try

@@ -19,6 +19,9 @@ public sealed record SessionOptions
     /// <inheritdoc cref="HostCommand.Forward"/>
     public (int There, int Here)? Forward { get; init; }
 
+    /// <inheritdoc cref="HostCommand.IsLongLived"/>
+    public bool IsLongLived { get; init; }
+
     /// <summary>How much of each output of a program is kept, from its start.</summary>
     public int OutputLimit { get; init; } = 1 << 20;
 }

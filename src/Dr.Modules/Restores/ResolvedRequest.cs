@@ -14,6 +14,9 @@ public sealed record ResolvedRequest
     /// <summary>A time or a revision was requested, not `now`.</summary>
     public bool IsExactMoment { get; init; }
 
+    /// <summary>The time that the user or Dr has chosen for the captured data; null for the newest state, and for that of a point.</summary>
+    public DateTimeOffset? Time { get; init; }
+
     /// <summary>By source: until when changes after the point are stored. Empty if a moment was requested.</summary>
     public IReadOnlyDictionary<string, DateTimeOffset> NewerChanges { get; init; } =
         new Dictionary<string, DateTimeOffset>();

@@ -1,12 +1,19 @@
+using System.Text.Json.Serialization;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 
 namespace Dr.Modules.Restores;
 
 /// <summary>The request to make a running application what it was. Each part that takes part reads it from the inventory.</summary>
-/// <param name="Release">A Helm release of the namespace; null for the whole namespace.</param>
+/// <param name="Release">A Helm release of the namespace; null for the whole namespace, or for a claim.</param>
 public sealed record Rollback(string Namespace, string? Release = null)
 {
+    /// <summary>Null unless the application is only this claim, the workloads that use it, and their other claims.</summary>
+    public string? Claim { get; init; }
+
+    [JsonIgnore]
+    public bool IsOfNamespace => Release is null && Claim is null;
+
     /// <summary>The earlier rollback whose stored state is restored; null for the state of a point or a moment.</summary>
     public RunId? Undoes { get; init; }
 
@@ -25,7 +32,9 @@ public sealed record Rollback(string Namespace, string? Release = null)
     public string CommandFor(string? state) => string.Join(' ', [$"dr-restore rollback {this} {state}", .. Options]);
 
     public override string ToString() =>
-        Release is null ? $"namespace/{Namespace}" : $"release/{Release} -n {Namespace}";
+        IsOfNamespace
+            ? $"namespace/{Namespace}"
+            : $"{(Claim is null ? $"release/{Release}" : $"pvc/{Claim}")} -n {Namespace}";
 }
 
 /// <summary>A claim with a volume that the restored state does not have. A rollback deletes it only if its files are stored.</summary>

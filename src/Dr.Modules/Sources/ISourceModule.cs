@@ -32,6 +32,9 @@ public interface ISourceModule
     /// <summary>Null if the source has no continuous protection.</summary>
     IChangeLog? Changes => null;
 
+    /// <summary>Null unless it follows the databases inside its data. At most one source does.</summary>
+    IDatabaseLogs? DatabaseLogs => null;
+
     /// <summary>Reads its section of one cluster in dr.yaml; null if there is none.</summary>
     IConfiguredSource? Configure(YamlSection cluster) => null;
 

@@ -6,6 +6,7 @@ using Dr.Node.Processes;
 using Dr.Node.Protocol;
 using Dr.Node.Scratch;
 using Dr.Node.Sqlite;
+using Dr.Node.Wal;
 
 namespace Dr.Node.Sessions;
 
@@ -23,6 +24,7 @@ internal sealed class Session(Action<Frame> send, Action<Failure> end, Cancellat
     private Volume? _volume;
     private Convergence? _convergence;
     private ContainerImage? _image;
+    private WalAccess? _wal;
     private Hook? _deferredHook;
     private bool _hasDeferredHook;
     private RunningProgram? _deferredProgram;
@@ -36,6 +38,8 @@ internal sealed class Session(Action<Frame> send, Action<Failure> end, Cancellat
 
     private SpaceReservation Space =>
         _space ?? throw new InvalidOperationException("the session has reserved no space");
+
+    private WalAccess Wal => _wal ?? throw new InvalidOperationException("the session has no open WAL");
 
     private Convergence Convergence => _convergence ??= new Convergence(Space, cancellationToken);
 
@@ -73,6 +77,10 @@ internal sealed class Session(Action<Frame> send, Action<Failure> end, Cancellat
             ListOpenFiles request => ProcessTable.ListOpenFiles(request.Process),
             ReadProcessFile request => ProcessTable.ReadFile(request),
             MeasureDirectory request => ProcessTable.Measure(request, cancellationToken),
+            OpenWal request => Do(() => _wal = new WalAccess(request, cancellationToken)),
+            QueryServer request => Wal.Query(request),
+            QueryOnce request => Wal.Query(request),
+            ReadWal request => Do(() => Wal.Read(request, send)),
             RunProgram request => Start(request),
             RunHook request => Start(request.Hook),
             DeferHook request => Do(() => Defer(request.Hook)),
@@ -88,6 +96,7 @@ internal sealed class Session(Action<Frame> send, Action<Failure> end, Cancellat
         Action[] steps =
         [
             () => _freeze?.Dispose(),
+            () => _wal?.Dispose(),
             () => _program?.Dispose(),
             () => _volume?.Dispose(),
             () => _convergence?.Dispose(),

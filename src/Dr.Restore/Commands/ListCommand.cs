@@ -49,7 +49,7 @@ internal sealed class ListCommand : DrCommand
         var covered = CoveredWindow.Of(await RunsAsync(invocation, points, reach, listing, cancellationToken), usable);
         var view = ListView.Of(points.Layout.Cluster, points.Reader.Description, listing, holds) with
         {
-            Covered = covered,
+            Covered = [.. covered, .. await OfDatabasesAsync(invocation, points, usable, cancellationToken)],
             Copies = await ListedCopies.ReadAsync(
                 invocation,
                 configuration,
@@ -105,6 +105,24 @@ internal sealed class ListCommand : DrCommand
         catch (DrException exception)
         {
             invocation.Warn($"cannot determine which moments are covered: {exception.Message}");
+            return [];
+        }
+    }
+
+    private static async Task<List<CoveredWindow>> OfDatabasesAsync(
+        Invocation invocation,
+        ConfiguredPoints points,
+        List<(RecoveryPointId, DateTimeOffset)> usable,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return await DatabaseReach.ListWindowsAsync(points.Segments, usable, cancellationToken);
+        }
+        catch (DrException exception)
+        {
+            invocation.Warn($"cannot determine which moments of the databases are covered: {exception.Message}");
             return [];
         }
     }

@@ -9,6 +9,7 @@ using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
+using Dr.Segments;
 using Dr.Sources.Kubernetes.Recovery;
 using Dr.Sources.Kubernetes.Rollbacks;
 using Dr.Sources.Volumes.Format;
@@ -35,6 +36,11 @@ internal sealed class RequestResolution(
         using var objects = history is null
             ? null
             : ObjectResolution.Begin(history, composition.SandboxOf($"{cluster.Name}"), request, invocation.Note);
+        if (request.State.BeforeDeletion && await FindTransactionAsync(request, objects, cancellationToken) is { } time)
+        {
+            return await ResolveAsync(request with { State = new(Moment: new(time)) }, cancellationToken);
+        }
+
         var source = await OpenAsync(request, objects, cancellationToken);
         var resolved = request with
         {
@@ -139,7 +145,7 @@ internal sealed class RequestResolution(
                 request.State.Moment is { } moment
                         ? (choice, _) => choice.ChooseAsync(point, moment, request.Parts, cancellationToken)
                     : request.State.IsNamed ? null
-                    : (choice, points) => ChooseAsync(request, objects, choice, points, cancellationToken),
+                    : (_, _) => ChooseAsync(request, objects, cancellationToken),
                 cancellationToken
             );
     }
@@ -147,32 +153,9 @@ internal sealed class RequestResolution(
     private async Task<RestoreSource.FromPoint> ChooseAsync(
         TargetedRequest request,
         ObjectResolution? objects,
-        MomentChoice choice,
-        ConfiguredPoints points,
         CancellationToken cancellationToken
-    )
-    {
-        if (_state is null)
-        {
-            _state = new(
-                points,
-                choice,
-                cluster.Continuous ?? ContinuousOptions.Default,
-                invocation.Clock,
-                invocation.Note
-            );
-            foreach (var source in request.Items.Select(item => history!.SourceOf(item.Part)).Distinct())
-            {
-                await _state.CatchUpAsync(source, cancellationToken);
-            }
-
-            var isCurrent = _state.IsCurrent(RestoreParts.Etcd);
-            _deletions = objects is null
-                ? []
-                : await objects.FindDeletionsAsync(isCurrent, _state.Since, cancellationToken);
-        }
-
-        return await _state.ChooseAsync(
+    ) =>
+        await (await SearchAsync(request, objects, cancellationToken)).ChooseAsync(
             history!,
             request.Items,
             _deletions,
@@ -180,5 +163,82 @@ internal sealed class RequestResolution(
             request.Parts,
             cancellationToken
         );
+
+    /// <summary>Searches the history of the objects, once.</summary>
+    private async Task<StateChoice> SearchAsync(
+        TargetedRequest request,
+        ObjectResolution? objects,
+        CancellationToken cancellationToken
+    )
+    {
+        if (_state is null)
+        {
+            var choice = MomentOptions.ChoiceOf(invocation, history!.Points, composition.SandboxOf($"{cluster.Name}"));
+            _state = new(
+                history.Points,
+                choice,
+                cluster.Continuous ?? ContinuousOptions.Default,
+                invocation.Clock,
+                invocation.Note
+            );
+            foreach (var source in request.Items.Select(item => history.SourceOf(item.Part)).Distinct())
+            {
+                await _state.CatchUpAsync(source, cancellationToken);
+            }
+
+            var isCurrent = _state.IsCurrent(RestoreParts.Etcd);
+            _deletions =
+                objects is null || request.Rollback is not null
+                    ? []
+                    : await objects.FindDeletionsAsync(isCurrent, _state.Since, cancellationToken);
+        }
+
+        return _state;
+    }
+
+    /// <returns>The time just before a deletion inside a database; null if the deletion of objects or of other tables is meant.</returns>
+    private async Task<DateTimeOffset?> FindTransactionAsync(
+        TargetedRequest request,
+        ObjectResolution? objects,
+        CancellationToken cancellationToken
+    )
+    {
+        var now = invocation.Clock.GetUtcNow();
+        await SearchAsync(request, objects, cancellationToken);
+        var ofObjects = _deletions.Values.OfType<HistoryChange>().MaxBy(change => change.Time);
+        var writesFiles = request is { WithFiles: true, Options: { Overwrite: true } or { As: not null } };
+        if (!writesFiles && (ofObjects is not null || objects is null))
+        {
+            return null;
+        }
+
+        var items = request.Rollback is { Claim: { } claim } rollback
+            ? [new(RestoreParts.Volumes, $"{rollback.Namespace}/{claim}")]
+            : request.Items;
+        var deletions = await DatabaseDeletions.ReadAsync(history!, items, now, cancellationToken);
+        if (deletions.Newest is null || deletions.Newest < ofObjects?.Time)
+        {
+            return request.Rollback is null
+                ? null
+                : throw new DrException(
+                    ErrorCode.Usage,
+                    $"no database of {request.Rollback} has a stored drop, truncation, or large delete or update in the last day",
+                    $"choose a moment with `dr-restore history namespace/{request.Rollback.Namespace}`, and use --at; the logs need continuous.databases in dr.yaml"
+                );
+        }
+
+        var entry = deletions.Choose(ofObjects);
+        var what = $"{DatabaseChanges.Describe(entry.Changes)} at {RestoreMoment.Text(entry.Time)}";
+        if (!writesFiles)
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                $"the last deletion is inside a database, which this command leaves as it is: {what}",
+                $"run `dr-restore rollback pvc/{entry.Changes[0].Name} --before-deletion`, or restore a copy with --as"
+            );
+        }
+
+        invocation.Note($"{what}; using the last state before that");
+        return DatabaseChanges.Before(entry.Time);
     }
 }

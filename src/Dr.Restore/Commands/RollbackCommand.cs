@@ -19,18 +19,22 @@ internal sealed class RollbackCommand : DrCommand
 {
     private readonly Argument<string> _what = new("APPLICATION")
     {
-        Description = "namespace/NAME, or release/NAME for a Helm release",
+        Description = "namespace/NAME, release/NAME for a Helm release, or pvc/NAME for a claim and its workload",
         HelpName = "APPLICATION",
     };
     private readonly Option<string> _namespace = new("--namespace", "-n")
     {
-        Description = "the namespace of the release; default: as for kubectl",
+        Description = "the namespace of the release or the claim; default: as for kubectl",
         HelpName = "NAME",
     };
     private readonly Option<string> _from = new("--from")
     {
         Description = $"the state of a point: {PointSelector.Help}; or the run of a rollback, for the state before it",
         HelpName = "POINT",
+    };
+    private readonly Option<bool> _beforeDeletion = new("--before-deletion")
+    {
+        Description = "the state before a drop, a truncation, or a large delete or update in one of its databases",
     };
     private readonly Option<bool> _noFiles = new("--no-files")
     {
@@ -54,16 +58,20 @@ internal sealed class RollbackCommand : DrCommand
         Options.Add(_namespace);
         Options.Add(_from);
         _moment = new MomentOptions(this);
-        Array.ForEach<Option>([_noFiles, _suspended, _wait, _target.Kubeconfig, _target.Context, _dryRun], Options.Add);
+        Array.ForEach<Option>(
+            [_beforeDeletion, _noFiles, _suspended, _wait, _target.Kubeconfig, _target.Context, _dryRun],
+            Options.Add
+        );
         _consent = new Consent(this);
         Options.Add(_cluster = RestoreArguments.Cluster(environment));
-        _what.CompletionSources.Add("namespace/", "release/");
+        _what.CompletionSources.Add("namespace/", "release/", "pvc/");
         _from.CompleteFromConfiguration(environment, ConfiguredWords.Points);
     }
 
     public override IReadOnlyList<Example> Examples =>
         [
             new("dr-restore rollback release/gitea -n git --at 14:30", "take back a Helm upgrade and its migration"),
+            new("dr-restore rollback pvc/data-db-0 -n git --before-deletion", "take back a DROP TABLE"),
             new("dr-restore rollback namespace/shop --at 10m --no-files", "take back a wrong apply, and keep the data"),
             new("dr-restore rollback namespace/shop --from run-20261122T031000Z-7f3a9c", "undo a rollback"),
         ];
@@ -116,12 +124,16 @@ internal sealed class RollbackCommand : DrCommand
 
     private StateRequest ReadState(Invocation invocation)
     {
-        var state = new StateRequest(invocation.Value(_from), _moment.Read(invocation));
-        if (!state.IsNamed)
+        var state = new StateRequest(
+            invocation.Value(_from),
+            _moment.Read(invocation),
+            invocation.Value(_beforeDeletion)
+        );
+        if (state.IsNamed == state.BeforeDeletion)
         {
             throw new DrException(
                 ErrorCode.Usage,
-                "a rollback needs --at or --from",
+                "a rollback needs --at or --from, or else --before-deletion",
                 "`dr-restore history namespace/NAME` shows the moment before each change"
             );
         }
@@ -146,14 +158,22 @@ internal sealed class RollbackCommand : DrCommand
                 [var kind, var space] when KubectlNames.Is(ApiTypes.Namespaces, kind) => new(space),
                 ["release", [_, ..] release] => new(given ?? target.Namespace, release),
                 ["release", var space, [_, ..] release] => new(space, release),
-                _ => throw new FormatException("it is not a namespace or a Helm release"),
+                [var kind, [_, ..] claim] when KubectlNames.Is(ApiTypes.Claims, kind) => new(given ?? target.Namespace)
+                {
+                    Claim = claim,
+                },
+                [var kind, var space, [_, ..] claim] when KubectlNames.Is(ApiTypes.Claims, kind) => new(space)
+                {
+                    Claim = claim,
+                },
+                _ => throw new FormatException("it is not a namespace, a Helm release or a claim"),
             };
             if (NamespaceMapping.CheckName(application.Namespace) != (given ?? application.Namespace))
             {
                 throw new FormatException("-n names another namespace");
             }
 
-            return application is { Namespace: ApiCalls.KubeSystem, Release: null }
+            return application is { Namespace: ApiCalls.KubeSystem, IsOfNamespace: true }
                 ? throw new FormatException("that would stop the cluster itself")
                 : application;
         }
@@ -162,7 +182,7 @@ internal sealed class RollbackCommand : DrCommand
             throw new DrException(
                 ErrorCode.Usage,
                 $"cannot roll back '{text}': {exception.Message}",
-                "write namespace/NAME, or release/NAME -n NAMESPACE; `dr-restore restore WHAT --overwrite` sets single objects back"
+                "write namespace/NAME, release/NAME -n NAMESPACE or pvc/NAME -n NAMESPACE; `dr-restore restore WHAT --overwrite` sets single objects back"
             );
         }
     }

@@ -47,6 +47,11 @@ internal static class HistoryText
             yield return $"changes of {part} before {Time(start)} are not known: no usable point that this machine opens is older";
         }
 
+        foreach (var (claim, start) in report.UnbrokenSince)
+        {
+            yield return $"transactions of {claim} before {Time(start)} may be missing: its log begins or has a gap there";
+        }
+
         yield return $"{HumanText.Count(report.Entries.Sum(entry => (long)entry.Changes.Count), "change")} since {Time(report.Since)}"
             + (report.Hidden > 0 ? $", and {report.Hidden} more with --all" : "")
             + $"; stored: {string.Join(", ", report.Until.Select(part => $"{part.Key} up to {Time(part.Value)}"))}";
@@ -73,6 +78,11 @@ internal static class HistoryText
     private static string Describe(IReadOnlyList<HistoryChange> changes)
     {
         var first = changes[0];
+        if (first.Operation is not null)
+        {
+            return DatabaseChanges.Describe(changes);
+        }
+
         if (first.Statement is { } statement)
         {
             var text = string.Join(' ', statement.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));

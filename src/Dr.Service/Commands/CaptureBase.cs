@@ -12,6 +12,9 @@ namespace Dr.Service.Commands;
 /// <param name="IsFollowed">Whether those changes reach the present.</param>
 internal sealed record CaptureBase(CatalogEntry? Newest, bool HasChanges, bool IsFollowed)
 {
+    /// <inheritdoc cref="ContinuousOptions.Databases"/>
+    public bool HasDatabaseLogs { get; init; }
+
     public static async Task<CaptureBase> ReadAsync(
         ConfiguredPoints points,
         ClusterOptions cluster,
@@ -26,12 +29,15 @@ internal sealed record CaptureBase(CatalogEntry? Newest, bool HasChanges, bool I
             || await points.Segments.OutlineAsync(RestoreParts.Etcd, cancellationToken) is not [.., var chain]
         )
         {
-            return new(newest, HasChanges: false, IsFollowed: false);
+            return new(newest, HasChanges: false, IsFollowed: false)
+            {
+                HasDatabaseLogs = cluster.Continuous?.Databases == true,
+            };
         }
 
         var last = await points.Segments.FirstIntactAsync(chain, chain.Numbers.Reverse(), cancellationToken);
         var isFollowed = last is { Gap: null } && clock.GetUtcNow() - last.WrittenAt <= continuous.CatchUpTimeout;
-        return new(newest, HasChanges: true, isFollowed);
+        return new(newest, HasChanges: true, isFollowed) { HasDatabaseLogs = continuous.Databases };
     }
 
     /// <returns>Null if <c>dr-restore restore --at</c> can return to these snapshots.</returns>

@@ -22,6 +22,9 @@ internal sealed record NamespaceReport(
     IReadOnlyList<Finding> Findings
 )
 {
+    /// <summary>By namespace: its own time for <c>--at</c>.</summary>
+    public required IReadOnlyDictionary<string, DateTimeOffset> Moments { get; init; }
+
     public static async Task<ErrorCode?> RunAsync(
         Invocation invocation,
         BackupComposition composition,
@@ -87,17 +90,28 @@ internal sealed record NamespaceReport(
         return new(
             context.Cluster,
             [.. captures.Select(capture => capture.Namespace)],
-            captures.Max(capture => capture.CompletedAt),
+            captures is [var only] ? MomentOf(only, start) : captures.Max(capture => capture.CompletedAt),
             [.. captures.SelectMany(capture => capture.Snapshots())],
             findings
-        );
+        )
+        {
+            Moments = captures.ToDictionary(capture => capture.Namespace, capture => MomentOf(capture, start)),
+        };
     }
+
+    // At any later time, the log of a database would take it beyond the files.
+    private static DateTimeOffset MomentOf(NamespaceCapture capture, CaptureBase start) =>
+        start.HasDatabaseLogs
+        && capture.Snapshots().Max(snapshot => snapshot.Moment) is { } moment
+        && moment >= capture.StartedAt
+            ? CaptureEntry.Truncate(moment)
+            : capture.CompletedAt;
 
     private void Show(IAnsiConsole console, bool isContinuous)
     {
         console.Facts([
             ("cluster", $"{Cluster}"),
-            ("completed", RestoreMoment.Text(At)),
+            ("moment", RestoreMoment.Text(At)),
             .. Snapshots.Select(snapshot => (snapshot.Name, Describe(snapshot))),
         ]);
         console.Findings(Findings);
@@ -108,7 +122,7 @@ internal sealed record NamespaceReport(
             foreach (var space in Namespaces)
             {
                 console.WriteLine(
-                    $"  dr-restore rollback namespace/{space} --at {RestoreMoment.Text(At)} --cluster {Cluster}"
+                    $"  dr-restore rollback namespace/{space} --at {RestoreMoment.Text(Moments[space])} --cluster {Cluster}"
                 );
             }
 

@@ -36,12 +36,9 @@ internal sealed class CopyComposition : IDisposable
         _target = ConfiguredStore.Open(to.Store, environment);
         var read = new StoreLayout(from.Store.Prefix, cluster);
         var written = new StoreLayout(to.Store.Prefix, cluster);
-        var objects = new ObjectCopier(_source, read, _target, written, _trusted, progress)
-        {
-            Clock = environment.Clock,
-        };
+        Objects = new ObjectCopier(_source, read, _target, written, _trusted, progress) { Clock = environment.Clock };
         var leases = new StoreLeases(_target, written, new LinuxLeaseHolders(), environment.Clock);
-        Points = new PointCopier(objects, to.Cluster($"{cluster}").Retention, leases, environment.Clock)
+        Points = new PointCopier(Objects, to.Cluster($"{cluster}").Retention, leases, environment.Clock)
         {
             TargetName = to.StoreName,
             Shared = SourceModules.SharedObjects(environment),
@@ -50,8 +47,10 @@ internal sealed class CopyComposition : IDisposable
                 : new KnownPoints(to.StoreState, _target, written, environment.Clock, to.StoreName),
             Segments = PruneComposition.SegmentRetentionOf(_source, read, _trusted, environment),
         };
-        Segments = new SegmentCopier(objects, environment.Clock);
+        Segments = new SegmentCopier(Objects, environment.Clock);
     }
+
+    public ObjectCopier Objects { get; }
 
     public PointCopier Points { get; }
 

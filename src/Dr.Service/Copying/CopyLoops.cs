@@ -5,6 +5,7 @@ using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Runs;
+using Dr.Segments;
 using Dr.Service.Logging;
 using Dr.Service.Pruning;
 using Dr.Service.Work;
@@ -13,8 +14,8 @@ using Microsoft.Extensions.Logging;
 namespace Dr.Service.Copying;
 
 /// <summary>
-/// Keeps one copy of one cluster current. Points and segments have a loop each, so that the upload of a point never delays a segment.
-/// Neither uses a job slot or the primary's lease, so a copy that is down cannot delay a backup.
+/// Keeps one copy of one cluster current. Points, segments and the logs of databases have a loop each, so that none delays another.
+/// None uses a job slot or the primary's lease, so a copy that is down cannot delay a backup.
 /// </summary>
 /// <param name="copy">The configuration that uses the copy.</param>
 /// <param name="uploads">Limits how many clusters send points to this copy at once.</param>
@@ -31,16 +32,10 @@ internal sealed class CopyLoops(
     private static readonly TimeSpan s_listEvery = TimeSpan.FromMinutes(15);
     private static readonly TimeSpan s_retryAfter = TimeSpan.FromMinutes(1);
 
-    // Picks up segments that this process did not see, and a replaced key file.
-    private static readonly TimeSpan s_listSegmentsEvery = TimeSpan.FromHours(1);
-    private static readonly TimeSpan s_appendEvery = TimeSpan.FromSeconds(1);
-
     private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite }
     );
     private readonly UnattendedPrune _prune = new(copy.StoreState);
-    private readonly ListedSegments _originals = NewListing(cluster, environment);
-    private readonly ListedSegments _copied = NewListing(cluster, environment);
     private JobItem? _pruneDue;
 
     public ClusterName Cluster => cluster.Name;
@@ -66,17 +61,40 @@ internal sealed class CopyLoops(
                 (status, change) => status with { Points = change(status.Points) },
                 cancellationToken
             ),
-            cluster.Continuous is null
-                ? Task.CompletedTask
-                : RepeatAsync(
-                    CopySegmentsAsync,
-                    (status, change) => status with { Segments = change(status.Segments) },
-                    cancellationToken
-                )
+            CopySegmentsAsync(
+                cluster.Continuous is null ? [] : [.. cluster.Sources.Select(source => source.Name)],
+                (status, change) => status with { Segments = change(status.Segments) },
+                cancellationToken
+            ),
+            CopySegmentsAsync(
+                cluster.Continuous is { Databases: true } ? [StreamIndex.Source] : [],
+                (status, change) => status with { Databases = change(status.Databases) },
+                cancellationToken
+            )
         );
 
-    private static ListedSegments NewListing(ClusterOptions cluster, ProgramEnvironment environment) =>
-        new([.. cluster.Sources.Select(source => source.Name)], environment.Clock);
+    private Task CopySegmentsAsync(
+        IReadOnlyList<string> sources,
+        Func<CopyStatus, Func<CopyPart, CopyPart>, CopyStatus> change,
+        CancellationToken cancellationToken
+    )
+    {
+        var loop = new SegmentLoop(sources, () => tracker.NewestSegments(Cluster), Show, Clock);
+        return sources.Count == 0
+            ? Task.CompletedTask
+            : RepeatAsync((composition, stop) => loop.RunAsync(composition.Objects, stop), change, cancellationToken);
+
+        void Show(IReadOnlyDictionary<string, SegmentHeader> newest, IReadOnlyList<Finding>? findings) =>
+            Change(status =>
+                change(status, part => new CopyPart { Findings = findings ?? part.Findings }) with
+                {
+                    NewestSegments = status
+                        .NewestSegments.Where(pair => !sources.Contains(pair.Key) && !newest.ContainsKey(pair.Key))
+                        .Concat(newest)
+                        .ToDictionary(),
+                }
+            );
+    }
 
     private async Task RepeatAsync(
         Func<CopyComposition, CancellationToken, Task> loop,
@@ -191,56 +209,6 @@ internal sealed class CopyLoops(
                 ),
         ];
         Change(status => status with { Pruning = problems });
-    }
-
-    private async Task CopySegmentsAsync(CopyComposition composition, CancellationToken cancellationToken)
-    {
-        var copier = composition.Segments;
-        var startedAt = Clock.GetTimestamp();
-        var hasFailed = tracker
-            .Of(Cluster)
-            .Any(status => status.Name == copy.StoreName && status.Segments.Failure is not null);
-        Show(await copier.RunAsync(_originals, _copied, cancellationToken));
-        if (hasFailed)
-        {
-            // The copy may have returned without some of its segments. It is listed in full now, and not for each retry.
-            _copied.Forget();
-            Show(await copier.RunAsync(_originals, _copied, cancellationToken));
-        }
-
-        using var timer = new PeriodicTimer(s_appendEvery, Clock);
-        // Each of the primary's newest segments is tried once, also if it is damaged or has expired.
-        var tried = new Dictionary<string, Digest>(StringComparer.Ordinal);
-        while (
-            Clock.GetElapsedTime(startedAt) < s_listSegmentsEvery && await timer.WaitForNextTickAsync(cancellationToken)
-        )
-        {
-            foreach (
-                var last in tracker
-                    .NewestSegments(Cluster)
-                    .Where(segment => tried.GetValueOrDefault(segment.Source) != segment.OwnDigest)
-            )
-            {
-                tried[last.Source] = last.OwnDigest;
-                var report = await copier.AppendAsync(last, cancellationToken);
-                Show(
-                    report ?? await copier.RunAsync(_originals, _copied, cancellationToken),
-                    isComplete: report is null
-                );
-            }
-        }
-
-        void Show(CopyReport report, bool isComplete = true) =>
-            Change(status =>
-                status with
-                {
-                    NewestSegments = copier.Newest,
-                    Segments = new CopyPart
-                    {
-                        Findings = isComplete || report.Findings.Count > 0 ? report.Findings : status.Segments.Findings,
-                    },
-                }
-            );
     }
 
     private CopyStatus Change(Func<CopyStatus, CopyStatus> change) => tracker.Change(Cluster, copy.StoreName, change);

@@ -27,6 +27,8 @@ internal sealed record CopyStatus(ClusterName Cluster, string Name, DateTimeOffs
 
     public CopyPart Segments { get; init; } = new();
 
+    public CopyPart Databases { get; init; } = new();
+
     /// <inheritdoc cref="PointCopier.Vanished"/>
     public Finding? Vanished { get; init; }
 
@@ -44,7 +46,7 @@ internal sealed record CopyStatus(ClusterName Cluster, string Name, DateTimeOffs
     public TimeSpan Lag { get; init; }
 
     /// <summary>Why the last attempt failed; null if it did not.</summary>
-    public CopyFailure? Failure => Points.Failure ?? Segments.Failure;
+    public CopyFailure? Failure => Points.Failure ?? Segments.Failure ?? Databases.Failure;
 
     /// <summary>An outage raises one alert, not one for the failure and one for the lag that follows.</summary>
     public IEnumerable<Finding> Findings(DateTimeOffset now)
@@ -63,7 +65,12 @@ internal sealed record CopyStatus(ClusterName Cluster, string Name, DateTimeOffs
         }
 
         foreach (
-            var finding in Points.Findings.Concat(Segments.Findings).Concat(Pruning).Append(Vanished).OfType<Finding>()
+            var finding in Points
+                .Findings.Concat(Segments.Findings)
+                .Concat(Databases.Findings)
+                .Concat(Pruning)
+                .Append(Vanished)
+                .OfType<Finding>()
         )
         {
             yield return finding with

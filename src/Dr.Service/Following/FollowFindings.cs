@@ -21,5 +21,10 @@ internal static class FollowFindings
         {
             yield return ClusterVerdict.Lag(status.Source, status.Since, status.Problem);
         }
+
+        foreach (var finding in status.Newest?.Index?.FindingsAt(status.Newest.Until, options.ToleratedLag) ?? [])
+        {
+            yield return finding;
+        }
     }
 }

@@ -6,6 +6,7 @@ using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.FileSystem;
 using Dr.Infrastructure.Hosts;
+using Dr.Modules.Sources;
 using Dr.Runs;
 using Dr.Segments;
 using Dr.Service.Alerts;
@@ -52,10 +53,17 @@ internal sealed class FollowService(
     private Task ProtectAsync(ClusterOptions cluster, CancellationToken cancellationToken)
     {
         var context = configuration.ContextOf(cluster, [], environment, new Progress<RunEvent>());
-        var sources = FollowedSource.Of(cluster, SourceModules.Of(environment), context).ToList();
-        sources.ForEach(source => tracker.Add(new FollowStatus(cluster.Name, source.Name, Clock.GetUtcNow())));
+        var sources = FollowedSource
+            .Of(cluster, SourceModules.Of(environment), context)
+            .ToDictionary(source => source.Name, FollowedSource? (source) => source);
+        if (cluster.Continuous!.Databases)
+        {
+            sources[StreamIndex.Source] = null;
+        }
+
+        sources.Keys.ToList().ForEach(name => tracker.Add(new FollowStatus(cluster.Name, name, Clock.GetUtcNow())));
         return Task.WhenAll([
-            .. sources.Select(source =>
+            .. sources.Values.Select(source =>
                 Task.Run(() => FollowAsync(cluster, source, cancellationToken), cancellationToken)
             ),
             RepeatAsync(() => AlertAsync(cluster), cancellationToken),
@@ -63,11 +71,12 @@ internal sealed class FollowService(
         ]);
     }
 
-    private async Task FollowAsync(ClusterOptions cluster, FollowedSource source, CancellationToken cancellationToken)
+    /// <param name="source">Null for the databases on volumes, whose feed needs the store.</param>
+    private async Task FollowAsync(ClusterOptions cluster, FollowedSource? source, CancellationToken cancellationToken)
     {
         var observer = new FollowObserver(
             cluster.Name,
-            source.Name,
+            source?.Name ?? StreamIndex.Source,
             tracker,
             () => RequestPoint(cluster.Name),
             () => _polled.TryRemove(cluster.Name, out _),
@@ -97,13 +106,41 @@ internal sealed class FollowService(
                     stop => catalogs.Of(cluster.Name).ListAsync(stop),
                     new LinuxLeaseHolders()
                 );
-                await new SourceFollower(source, segments, observer, Clock).RunAsync(cancellationToken);
+                var followed =
+                    source
+                    ?? DatabasesOf(cluster, ConfiguredStorage.Of(store, layout, configuration, environment), segments);
+                await new SourceFollower(followed, segments, observer, Clock).RunAsync(cancellationToken);
             }
             catch (DrException exception) when (!cancellationToken.IsCancellationRequested)
             {
                 // A missing key must not end the service.
                 observer.Failed(exception);
                 await Task.Delay(s_retryAfter, Clock, cancellationToken);
+            }
+        }
+    }
+
+    private FollowedSource DatabasesOf(ClusterOptions cluster, SourceStorage storage, SegmentStore segments)
+    {
+        var module = SourceModules.Of(environment).First(module => module.DatabaseLogs is not null);
+        var context = configuration.ContextOf(cluster, [], environment, new Progress<RunEvent>()) with
+        {
+            Storage = storage,
+            Jobs = new(Clock.GetUtcNow(), RequestCapture),
+        };
+        var feed = module.DatabaseLogs!.CreateFeed(
+            cluster.Sources.First(source => source.Name == module.Name),
+            context,
+            segments.Reader,
+            segments.Signer
+        );
+        return new(StreamIndex.Source, null, feed, cluster.Continuous!);
+
+        void RequestCapture(string space)
+        {
+            if (schedule.PauseOf(cluster.Name) is null)
+            {
+                queue.RunNow(cluster.Name, JobKind.Volumes, space);
             }
         }
     }

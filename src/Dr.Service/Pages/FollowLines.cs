@@ -1,5 +1,6 @@
 using Dr.Infrastructure.WebMarkup;
 using Dr.Infrastructure.Wording;
+using Dr.Segments;
 using Dr.Service.Following;
 
 namespace Dr.Service.Pages;
@@ -18,8 +19,22 @@ internal static class FollowLines
                 ].Cluster}</code></p></section>
                 """;
 
+    private static Html Line(StreamEnd end, DateTimeOffset now)
+    {
+        var state = end.IsStopped ? "Its server is stopped." : $"Lag: {HumanText.Duration(now - end.Until)}.";
+        var current = end.CoveredFrom is null
+            ? "No current moment is covered."
+            : $"Any moment up to {HumanText.Time(end.Until)}. {state}";
+        return $"<div><dt>{end.Subject}</dt><dd>{current}{(end.Problem is { } why ? $" Not followed now: {why}." : "")}</dd></div>";
+    }
+
     private static Html Line(FollowStatus source, DateTimeOffset now, ShownCauses causes)
     {
+        if (source.Newest?.Index is { } index)
+        {
+            return $"{index.Streams.Select(end => Line(end, now)).ToList()}";
+        }
+
         var current = source.CoveredFrom is { } from
             ? $"Any moment from {HumanText.Time(from)} to {HumanText.Time(source.Since)}. Lag: {HumanText.Duration(source.Lag(now))}."
             : "No current moment is covered.";

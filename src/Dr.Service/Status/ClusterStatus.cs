@@ -5,6 +5,7 @@ using Dr.Drills;
 using Dr.Findings;
 using Dr.Proofs;
 using Dr.Protection;
+using Dr.Segments;
 using Dr.Service.Copying;
 using Dr.Service.Following;
 using Dr.Service.Watching;
@@ -57,7 +58,12 @@ internal sealed record ClusterStatus
             );
 
     public IReadOnlyList<DatabaseStatus> Databases =>
-        Protection is null ? [] : DatabaseList.Of(Protection.Listing, SourceModules.BuiltIn);
+        Protection is null
+            ? []
+            : new DatabaseReach(
+                Followed.FirstOrDefault(status => status.Source == StreamIndex.Source)?.Newest,
+                [.. Protection.Findings.Where(finding => finding.Code == Codes.Continuous.Damaged)]
+            ).Extend(DatabaseList.Of(Protection.Listing, SourceModules.BuiltIn));
 
     /// <summary>The failed backups of this instance, newest first.</summary>
     public IReadOnlyList<FailedBackup> Failures { get; init; } = [];

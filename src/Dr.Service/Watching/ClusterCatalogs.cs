@@ -4,6 +4,7 @@ using Dr.Application.Status;
 using Dr.Catalogs;
 using Dr.Drills;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Protection;
 using Dr.Segments;
@@ -76,10 +77,11 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, ProgramEnvi
             [
                 .. runs.Select(run => run with { Chain = new(run.Chain.Source, run.Chain.Id, [run.Chain.Numbers[0]]) }),
             ];
-            _changes[cluster.Name] = listed = new ListedChanges(seen.At, starts, runs);
+            var databases = await reach.ReadDatabasesAsync(SegmentsOf(cluster.Name), seen.Listing, cancellationToken);
+            _changes[cluster.Name] = listed = new ListedChanges(seen.At, starts, runs, databases.Damage);
         }
 
-        return reach.AddTo(seen, listed.Runs);
+        return reach.AddTo(seen, listed.Runs).With(listed.Damage);
     }
 
     /// <summary>It can only list them, because it trusts no key.</summary>
@@ -115,6 +117,7 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, ProgramEnvi
     private sealed record ListedChanges(
         DateTimeOffset At,
         IReadOnlyList<(RecoveryPointId Id, string Source, DateTimeOffset Time)> Starts,
-        IReadOnlyList<SegmentRun> Runs
+        IReadOnlyList<SegmentRun> Runs,
+        IReadOnlyList<Finding> Damage
     );
 }

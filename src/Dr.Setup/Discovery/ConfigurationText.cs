@@ -69,7 +69,7 @@ internal sealed record ConfigurationText(
             : """
 
                     # `dr-service run` stores every change, so that any moment can be restored: docs/guides/continuous-protection.md
-                    continuous: {every: 10s, keep: 7d}
+                    continuous: {every: 10s, keep: 7d, databases: true}
 
                 """;
 

@@ -73,7 +73,7 @@ internal sealed class ApplicationWorkloads(ApiClient client, RestorePlan plan, I
     private bool IsSelected(ObjectName name, JsonObject content) =>
         plan.Inventory.Rollback is { Release: { } release } rollback
             ? HelmRecord.ReleaseOf(content) == $"{rollback.Namespace}/{release}"
-            : _selection?.Covers(name, content) == true;
+            : plan.Inventory.Rollback?.Claim is null && _selection?.Covers(name, content) == true;
 
     private async Task<WorkloadsObservation> ReadAsync(HashSet<string> names, CancellationToken cancellationToken)
     {

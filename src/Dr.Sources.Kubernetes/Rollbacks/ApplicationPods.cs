@@ -66,7 +66,7 @@ internal sealed record ApplicationPods(
         }
 
         bool IsOwn(ServedObject item) =>
-            (request.Release is null && item.Name.Namespace == request.Namespace)
+            (request.IsOfNamespace && item.Name.Namespace == request.Namespace)
             || owners.Contains(Workload.NameOf(item.Name))
             || ControllersOf(item).Exists(owner => owners.Contains($"{owner.Kind}/{item.Name.Namespace}/{owner.Name}"));
     }

@@ -13,13 +13,25 @@ internal sealed class ApplicationScope(Rollback request)
     /// <param name="objects">Of one state: those of the namespace, and those that its releases have elsewhere.</param>
     public List<ServedObject> Members(IReadOnlyList<ServedObject> objects)
     {
-        if (request.Release is null)
+        if (request.IsOfNamespace)
         {
             return [.. objects];
         }
 
-        var members = objects.Where(IsOfRelease).ToList();
-        var others = objects.Where(item => !IsOfRelease(item) && HelmRecord.ReleaseOf(item.Content) is null).ToList();
+        var members = objects.Where(IsNamed).ToList();
+        var others = objects.Except(members).ToList();
+        if (request.Claim is { } claim)
+        {
+            // An operator owns the claims of its database, and has no template for them.
+            var owners = members.SelectMany(member => member.Owners).Select(owner => owner.Uid).ToList();
+            members.AddRange(others.Where(item => owners.Contains(item.Uid) || Uses(item, claim)));
+            others = [.. others.Except(members)];
+        }
+        else
+        {
+            others.RemoveAll(item => HelmRecord.ReleaseOf(item.Content) is not null);
+        }
+
         while (DependentsOf(members, others) is [_, ..] dependents)
         {
             members.AddRange(dependents);
@@ -29,8 +41,19 @@ internal sealed class ApplicationScope(Rollback request)
         return members;
     }
 
+    /// <summary>Whether it is the claim of the request, or an object of its release.</summary>
+    public bool IsNamed(ServedObject item) =>
+        request.Claim is null
+            ? IsOfRelease(item)
+            : item.Name.Type == ApiTypes.Claims
+                && (item.Name.Namespace, item.Name.Name) == (request.Namespace, request.Claim);
+
+    private bool Uses(ServedObject item, string claim) =>
+        item.Name.Namespace == request.Namespace
+        && ClaimUse.NamesAndPrefixesIn(item.Content).Intersect(ClaimUse.NameAndPrefixOf(claim)).Any();
+
     /// <summary>Whether Helm has written it for the release. A hook does not have Helm's annotations.</summary>
-    public bool IsOfRelease(ServedObject item) =>
+    private bool IsOfRelease(ServedObject item) =>
         (HelmRecord.Of(item.Content)?.Release ?? HelmRecord.ReleaseOf(item.Content)) == _release
         || (
             item.Content.Annotation("helm.sh/hook") is not null

@@ -90,7 +90,7 @@ internal sealed record ApplicationStates(
 
         // A claim that only the mistake has mounted has the data of another application.
         bool IsBorrowed(ServedObject item) =>
-            item.Name.Type == ApiTypes.Claims && !scope.IsOfRelease(item) && decoded.Has(item.Name);
+            item.Name.Type == ApiTypes.Claims && !scope.IsNamed(item) && decoded.Has(item.Name);
     }
 
     /// <summary>The record of the last revision of each Helm release.</summary>

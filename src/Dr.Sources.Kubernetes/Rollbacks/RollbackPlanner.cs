@@ -68,7 +68,7 @@ internal sealed class RollbackPlanner(ApiClient client, RestoreSource source, Re
         if (
             request.Undoes is null
             && !states.Wanted.Values.Any(item =>
-                request.Release is null ? item.Name.Type == ApiTypes.Namespaces : scope.IsOfRelease(item)
+                request.IsOfNamespace ? item.Name.Type == ApiTypes.Namespaces : scope.IsNamed(item)
             )
         )
         {

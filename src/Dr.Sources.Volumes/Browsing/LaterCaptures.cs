@@ -25,7 +25,12 @@ internal sealed class LaterCaptures(CaptureQuery query)
     {
         foreach (var entries in await _log.ListAsync(null, cancellationToken))
         {
-            if (entries.Where(IsLater).ToList() is [_, ..] later)
+            var later = await entries
+                .Where(IsLater)
+                .ToAsyncEnumerable()
+                .Where(IsInTimeAsync)
+                .ToListAsync(cancellationToken);
+            if (later.Count > 0)
             {
                 await AddAsync(entries.Key, later, cancellationToken);
             }
@@ -40,12 +45,19 @@ internal sealed class LaterCaptures(CaptureQuery query)
 
     private bool IsLater(CaptureEntry entry) =>
         entry.Kind != CaptureKind.Failed
-        && !(entry.CompletedAt > query.At)
+        && !(entry.StartedAt > query.At)
         && (
             _facts.Captures?.Ids.TryGetValue(entry.Namespace, out var own) == true
                 ? entry.Id > own
                 : entry.CompletedAt > _point.StartedAt
         );
+
+    // Its own moment names a capture too, although it was still being stored then.
+    private async ValueTask<bool> IsInTimeAsync(CaptureEntry entry, CancellationToken cancellationToken) =>
+        query.At is not { } time
+        || entry.CompletedAt <= time
+        || (await _log.FindAsync(entry, cancellationToken))?.Snapshots().Any(snapshot => snapshot.IsOfMoment(time))
+            == true;
 
     /// <param name="later">Newest first.</param>
     private async Task AddAsync(string space, List<CaptureEntry> later, CancellationToken cancellationToken)

@@ -62,6 +62,13 @@ internal sealed class GroupAttempt(NodeCopies nodes, IReadOnlyList<WantedVolume>
             }
             : result;
 
+    /// <inheritdoc cref="IServerCopy.Complete"/>
+    public DatabaseServer Complete(DatabaseServer server) =>
+        server with
+        {
+            Member = _copies.Find(copy => copy.Server.Key == server.Key)?.Complete(server.Member) ?? server.Member,
+        };
+
     /// <inheritdoc cref="ServerOutcome.CopiedAt"/>
     public DateTimeOffset? CopiedAt(DatabaseServer server) =>
         _copies.Find(copy => copy.Server.Key == server.Key) is { } copy ? _copiedAt[copy] : null;

@@ -84,7 +84,7 @@ internal sealed class GroupCopy(
     {
         var outcomes = _servers
             .Select(server => new ServerOutcome(
-                server,
+                _attempt?.Complete(server) ?? server,
                 _attempt?.CopiedAt(server),
                 _failures.GetValueOrDefault(server.Key)
             ))

@@ -15,13 +15,8 @@ internal sealed class ServerFinder(VolumeOptions options, VolumeSurvey survey)
         CancellationToken cancellationToken
     )
     {
-        var byNode =
-            from wanted in volumes
-            where wanted.Node is not null
-            from node in wanted.Volume.Path is null ? survey.Cluster.NodesUsing(wanted.Volume) : [wanted.Node!]
-            group wanted by node;
         var servers = new List<DatabaseServer>();
-        foreach (var nodes in byNode.Chunk(NodesAtOnce))
+        foreach (var nodes in ByNode(volumes).Chunk(NodesAtOnce))
         {
             var found = await Task.WhenAll(nodes.Select(node => FindOnAsync(node.Key, [.. node], cancellationToken)));
             servers.AddRange(found.SelectMany(onNode => onNode));
@@ -29,6 +24,13 @@ internal sealed class ServerFinder(VolumeOptions options, VolumeSurvey survey)
 
         return servers;
     }
+
+    /// <summary>The nodes on which a server may use each volume.</summary>
+    public IEnumerable<IGrouping<string, WantedVolume>> ByNode(IEnumerable<WantedVolume> volumes) =>
+        from wanted in volumes
+        where wanted.Node is not null
+        from node in wanted.Volume.Path is null ? survey.Cluster.NodesUsing(wanted.Volume) : [wanted.Node!]
+        group wanted by node;
 
     /// <summary>The volumes of one server, and those of a primary and its replicas, form a group. Pure.</summary>
     public static List<List<WantedVolume>> Group(

@@ -33,6 +33,9 @@ internal abstract class DatabaseEngine
     /// <summary>Null if a restore ends with its files.</summary>
     public virtual IServerRecovery? Recovery => null;
 
+    /// <summary>Null unless it can be restored to any moment.</summary>
+    public virtual IEngineLog? Log => null;
+
     /// <summary>The databases that some files of a volume show. Pure.</summary>
     /// <param name="files">Those that the markers and signatures of all engines have selected.</param>
     public abstract IEnumerable<FoundDatabase> Recognize(FileSamples files);

@@ -105,6 +105,9 @@ internal interface IServerCopy : IAsyncDisposable
     /// <summary>Adjusts that moment to those of the other servers of the group.</summary>
     Task AlignAsync(IReadOnlyList<IServerCopy> group, CancellationToken cancellationToken) => Task.CompletedTask;
 
+    /// <summary>Adds what only the finished copy knows.</summary>
+    DatabaseMember? Complete(DatabaseMember? member) => member;
+
     /// <summary>Completes the snapshots of its volumes.</summary>
     /// <param name="editors">By volume.</param>
     Task FinishAsync(IReadOnlyDictionary<string, SnapshotEditor> editors, CancellationToken cancellationToken);

@@ -1,6 +1,7 @@
 using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Logs;
 using Dr.Sources.Volumes.Planning;
 
 namespace Dr.Sources.Volumes.Databases;
@@ -44,6 +45,9 @@ internal sealed record StagedDatabase(
 )
 {
     public IReadOnlyList<StagedServer> All => [First, .. Others];
+
+    /// <summary>Null unless a stored log is to be replayed onto the first.</summary>
+    public LogInput? Log { get; init; }
 }
 
 /// <param name="Summary">What was done, for the report.</param>

@@ -48,7 +48,7 @@ internal sealed class ServerProcess(NodeProgram node, NodeProcess process, bool 
     public string LocationOf(string path) => NodeDirectories.LocationIn(_mounts, path);
 
     /// <summary>A session on its node.</summary>
-    public NodeSession StartSession() => node.Start(new SessionOptions());
+    public NodeSession StartSession(SessionOptions? options = null) => node.Start(options ?? new());
 
     /// <summary>The variables of its container and its own. They hold passwords.</summary>
     public async Task<IReadOnlyDictionary<string, string>> ReadEnvironmentAsync(CancellationToken cancellationToken) =>

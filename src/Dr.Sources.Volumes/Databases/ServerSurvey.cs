@@ -15,6 +15,9 @@ internal sealed class ServerSurvey(
     string? kubeletDirectory
 )
 {
+    /// <summary>Which processes are examined.</summary>
+    public Func<NodeProcess, bool> Wants { get; init; } = _ => true;
+
     /// <param name="volumes">Those that are backed up, and may be on this node.</param>
     /// <exception cref="HostException">The node cannot be reached.</exception>
     public async Task<List<DatabaseServer>> RunAsync(
@@ -24,7 +27,8 @@ internal sealed class ServerSurvey(
     {
         var servers = new List<DatabaseServer>();
         var listed = await node.RequestAsync(new ListProcesses(engines.ServerPrograms), cancellationToken);
-        if (listed.Processes.Count == 0)
+        var wanted = listed.Processes.Where(Wants).ToList();
+        if (wanted.Count == 0)
         {
             return servers;
         }
@@ -32,7 +36,7 @@ internal sealed class ServerSurvey(
         var present = (await KubeletMounts.ReadAsync(node.Host, kubeletDirectory, cancellationToken)).Locate(volumes);
         var paths = present.Select(pair => pair.Directory);
         var directories = await NodeDirectories.ResolveAsync(node, paths, cancellationToken);
-        foreach (var found in listed.Processes)
+        foreach (var found in wanted)
         {
             var engine = engines.OfProgram(Path.GetFileName(found.Program));
             var process = new ServerProcess(node, found, acceptsOtherUser: !engine.Server!.NeedsServerUser);

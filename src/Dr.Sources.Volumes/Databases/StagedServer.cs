@@ -35,6 +35,11 @@ internal sealed class StagedServer(
     private static readonly string s_programs = EmbeddedScript.Read(typeof(StagedServer), "with-programs.sh");
     private static readonly TimeSpan s_timeout = TimeSpan.FromDays(7);
     private static readonly TimeSpan s_grace = TimeSpan.FromMinutes(1);
+    private static readonly PipeOptions s_pipe = new(
+        pauseWriterThreshold: 4 << 20,
+        resumeWriterThreshold: 2 << 20,
+        minimumSegmentSize: 64 << 10
+    );
 
     private readonly List<DatabasePart> _parts =
     [
@@ -102,7 +107,7 @@ internal sealed class StagedServer(
         CancellationToken cancellationToken
     )
     {
-        var pipe = new Pipe(new PipeOptions(pauseWriterThreshold: 4 << 20, resumeWriterThreshold: 2 << 20));
+        var pipe = new Pipe(s_pipe);
         using var abandoned = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var sender = SendAsync(Send + sending, pipe.Writer, abandoned.Token);
         try
@@ -124,6 +129,56 @@ internal sealed class StagedServer(
         {
             await abandoned.CancelAsync();
             await ((Task)sender).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>Runs a recovery, and beside it a script that receives data. The first failure ends the others.</summary>
+    /// <returns>The result of the recovery.</returns>
+    public async Task<string> FeedAsync(
+        StagedFeed feed,
+        Func<CancellationToken, Task<string>> recover,
+        CancellationToken cancellationToken
+    )
+    {
+        var part =
+            _parts.Find(part => part.Name == feed.Entry)
+            ?? _parts[0] with
+            {
+                Path = Path.Join(_parts[0].Path, feed.Entry),
+            };
+        var pipe = new Pipe(s_pipe);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var recovery = recover(stop.Token);
+        Task[] all = [WriteAsync(), ReceiveAsync(), recovery];
+        try
+        {
+            await foreach (var ended in Task.WhenEach(all))
+            {
+                await ended;
+            }
+
+            return await recovery;
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await Task.WhenAll(all).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        async Task WriteAsync()
+        {
+            await feed.WriteAsync(pipe.Writer.AsStream(), stop.Token);
+            await pipe.Writer.CompleteAsync();
+        }
+
+        async Task ReceiveAsync()
+        {
+            var command = CommandOf([part], feed.Script, feed.Parameters) with
+            {
+                Pipes = (pipe.Reader.AsStream(), Stream.Null),
+                IsLongLived = true,
+            };
+            OutputOf(await Host.RunAsync(command, stop.Token));
         }
     }
 
@@ -168,19 +223,22 @@ internal sealed class StagedServer(
         yield return ["node", "", plan.Database.NodeProgram ?? ""];
     }
 
+    private HostCommand CommandOf(string script, IReadOnlyList<string> parameters) =>
+        CommandOf(_parts, script, parameters);
+
     // env reports a missing unshare as a failure of the script. As a slave, the namespace does not keep other volumes mounted.
-    private HostCommand CommandOf(string script, IReadOnlyList<string> parameters)
+    private HostCommand CommandOf(List<DatabasePart> parts, string script, IReadOnlyList<string> parameters)
     {
         var namespaces = "env unshare --mount --propagation=slave --net --ipc --uts --pid --fork --kill-child".Split(
             ' '
         );
-        var directories = _parts.SelectMany(part =>
+        var directories = parts.SelectMany(part =>
             new[] { volumes[part.Claim].Stage, Path.Join(volumes[part.Claim].Files, part.Path) }
         );
-        var names = string.Join('\n', _parts.Skip(1).Select(part => part.Name));
+        var names = string.Join('\n', parts.Skip(1).Select(part => part.Name));
         var sandbox = HostCommand.Syncing(
             s_sandbox,
-            [s_links, $"{_parts.Count}", .. directories, script, names, .. parameters]
+            [s_links, $"{parts.Count}", .. directories, script, names, .. parameters]
         );
         return new([.. namespaces, .. sandbox.Arguments]) { Timeout = s_timeout };
     }
@@ -193,3 +251,11 @@ internal sealed class StagedServer(
 
 /// <summary>The variables <c>$path</c>, <c>$stage</c>, <c>$new</c> and <c>$marker</c> of <c>volume-places.sh</c>.</summary>
 internal sealed record StagedPaths(string Volume, string Stage, string Files, string Marker);
+
+/// <summary>A script that runs in one entry of the data directory, with the node's basic tools, and its input.</summary>
+internal sealed record StagedFeed(
+    string Entry,
+    string Script,
+    IReadOnlyList<string> Parameters,
+    Func<Stream, CancellationToken, Task> WriteAsync
+);

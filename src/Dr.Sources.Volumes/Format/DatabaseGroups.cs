@@ -44,7 +44,7 @@ internal static class DatabaseGroups
     public static bool AreSiblings(string claim, string other) =>
         WithoutOrdinal(claim) is [.., '-'] prefix && prefix == WithoutOrdinal(other);
 
-    private static string WithoutOrdinal(string claim) => claim.TrimEnd([.. "0123456789"]);
+    public static string WithoutOrdinal(string claim) => claim.TrimEnd([.. "0123456789"]);
 
     // A copy of a database has the group of its original, and is on another timeline. So is a member that has missed a failover, and only
     // their common manager shows the difference.
@@ -75,6 +75,17 @@ internal sealed record StoredServer(VolumeSnapshot Snapshot, SnapshotDatabase Da
 
     /// <summary>Whether it was running when the point was taken.</summary>
     public bool IsCurrent => Database.Consistency != Consistency.Unchanged && !Snapshot.IsStale;
+
+    public DateTimeOffset Moment => Database.CopiedAt ?? Snapshot.Moment ?? Snapshot.CapturedAt;
+
+    /// <inheritdoc cref="LogFacts.StreamOf"/>
+    public string Stream => LogFacts.StreamOf(Snapshot.Name, Database.Path, Member);
+
+    /// <summary>Null unless a stored log can continue it.</summary>
+    public LogPlace? LogEnd =>
+        Database is { Consistency: Consistency.Database, Member: { Timeline: { } timeline, LogEnd: { } end } }
+            ? new(timeline, end)
+            : null;
 
     public static IEnumerable<StoredServer> In(IEnumerable<VolumeSnapshot> snapshots) =>
         from snapshot in snapshots

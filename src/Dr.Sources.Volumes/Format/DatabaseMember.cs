@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Dr.Sources.Volumes.Format;
 
 /// <summary>The place of one server in a replicated database. A server without replicas is its only member.</summary>
@@ -6,6 +8,13 @@ public sealed record DatabaseMember(string Group, MemberRole Role)
 {
     /// <summary>The branch of its log; null if its engine has none.</summary>
     public long? Timeline { get; init; }
+
+    /// <summary>The position up to which the snapshot has its log; null unless it is a primary whose log Dr can follow.</summary>
+    public long? LogEnd { get; init; }
+
+    /// <summary>Its snapshots also have files of another program, which no log brings up to date.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool SharesClaim { get; init; }
 
     /// <summary>Whether its own settings send its log to an archive; null if that is unknown.</summary>
     public bool? Archives { get; init; }

@@ -143,6 +143,9 @@ public sealed record VolumeSnapshot
     /// <summary>Its own id, and those of its databases' programs.</summary>
     public IEnumerable<string> AllIds() => AllPrograms().Select(programs => programs.Snapshot).Prepend(Snapshot);
 
+    /// <summary>Whether a time, as Dr prints it, names its <see cref="Moment"/>.</summary>
+    public bool IsOfMoment(DateTimeOffset time) => Moment is { } moment && CaptureEntry.Truncate(moment) == time;
+
     public bool IsUnbound() => Name.Split('/')[0] == Unbound;
 
     public static string Describe(Consistency consistency) =>

@@ -19,6 +19,9 @@ public sealed record PlannedDatabase(IReadOnlyList<PlannedServer> Servers)
     /// <summary>The volume of a member whose data in the point may be newer than that of the first; null if there is none.</summary>
     public string? NewerMember { get; init; }
 
+    /// <summary>Null unless a moment was requested, and its log is stored.</summary>
+    public PlannedLog? Log { get; init; }
+
     /// <summary>Its present members run during the recovery, and one may be promoted while they stop.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool MayFailOver { get; init; }
@@ -51,6 +54,15 @@ public sealed record PlannedDatabase(IReadOnlyList<PlannedServer> Servers)
     /// <summary>As the point names them.</summary>
     [JsonIgnore]
     public IEnumerable<string> Volumes => Servers.SelectMany(server => server.Volumes).Distinct();
+}
+
+/// <summary>How far the stored log takes a database.</summary>
+/// <param name="Shortfall">Why that is before the requested moment; null if it is not.</param>
+/// <param name="Replay">Null if its backup has all commits up to then.</param>
+public sealed record PlannedLog(DateTimeOffset Reached, string? Shortfall, LogReplay? Replay)
+{
+    /// <summary>If the replay fails, the run continues with the backup. One database must not prevent the rebuild of a site.</summary>
+    public bool IsOptional { get; init; }
 }
 
 /// <param name="Name">Of the volume with its data directory, in the point.</param>

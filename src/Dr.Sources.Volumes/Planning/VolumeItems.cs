@@ -31,7 +31,9 @@ internal static class VolumeItems
         [
             .. volumes
                 .Destinations()
-                .Select(target => ItemOf(target.Snapshot, [.. CompanionsOf(target.Snapshot).Except(restored)])),
+                .Select(target =>
+                    ItemOf(volumes, target.Snapshot, [.. CompanionsOf(target.Snapshot).Except(restored)])
+                ),
             .. volumes.Homeless.Select(snapshot =>
                 NotRestored(snapshot.Name, $"no host of the inventory replaces its node {snapshot.Node}")
             ),
@@ -85,6 +87,25 @@ internal static class VolumeItems
         var problem = report.OutcomeFindings.FirstOrDefault(finding =>
             finding.IsDegrading && DatabasesOn(volumes, snapshot).Any(database => database.Name == finding.Subject)
         );
+        var recovered =
+            report
+                .Volumes?.Databases?.Where(database => database.Timeline is not null)
+                .Select(database => database.Name)
+            ?? [];
+        if (
+            DatabasesOn(volumes, snapshot)
+                .Any(database => database.Log?.Replay is not null && !recovered.Contains(database.Name))
+        )
+        {
+            var reason = $"it has the data of its backup, because its log was not replayed: {problem?.Message}";
+            return new(Part, snapshot.Name, ItemState.NotChecked)
+            {
+                Reason = reason,
+                Moment = snapshot.CapturedAt,
+                HasOwnLog = true,
+            };
+        }
+
         return new RestoreItem(Part, snapshot.Name).AtBest(
             problem is null ? ItemState.Reached : ItemState.NotChecked,
             problem?.Message
@@ -108,10 +129,24 @@ internal static class VolumeItems
             );
 
     /// <param name="left">The claims that share a database with it, and are not restored.</param>
-    private static RestoreItem ItemOf(VolumeSnapshot snapshot, IReadOnlyList<string> left) =>
-        new RestoreItem(Part, snapshot.Name) { Moment = snapshot.CapturedAt }
+    private static RestoreItem ItemOf(
+        VolumesRestorePlan volumes,
+        VolumeSnapshot snapshot,
+        IReadOnlyList<string> left
+    ) =>
+        new RestoreItem(Part, snapshot.Name)
+        {
+            Moment = volumes.MomentOf(snapshot),
+            HasOwnLog = volumes.HasOnlyLogged(snapshot.Name),
+        }
             .AtBest(
-                snapshot.IsStale || snapshot.IsPending ? ItemState.Older : ItemState.Reached,
+                volumes.LogOf(snapshot.Name)?.Shortfall is null ? ItemState.Reached : ItemState.Older,
+                volumes.LogOf(snapshot.Name)?.Shortfall
+            )
+            .AtBest(
+                (snapshot.IsStale || snapshot.IsPending) && !volumes.HasOnlyLogged(snapshot.Name)
+                    ? ItemState.Older
+                    : ItemState.Reached,
                 "the point has only its snapshot of an earlier backup"
             )
             .AtBest(

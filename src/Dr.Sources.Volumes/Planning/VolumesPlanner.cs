@@ -114,7 +114,7 @@ internal static class VolumesPlanner
         volumes
             .Targets.Select(target => new Decision(
                 $"volume {target.Snapshot.Name}",
-                $"{HumanText.Size(target.Snapshot.Bytes)} of {HumanText.Time(target.Snapshot.CapturedAt)} into {target.Path} on {target.Host}",
+                $"{HumanText.Size(target.Snapshot.Bytes)} of {HumanText.Time(volumes.MomentOf(target.Snapshot))} into {target.Path} on {target.Host}",
                 (target.Moves ? $"it moves from {target.Node}, and its node affinity follows; " : "")
                     + (
                         volumes.KeepsExisting(target)

@@ -35,6 +35,30 @@ public sealed record VolumesRestorePlan(
     /// <summary>Empty in a plan of an earlier release.</summary>
     public IReadOnlyList<PlannedDatabase> Databases { get; init; } = [];
 
+    /// <summary>Null unless a stored log decides the moment of a database on that volume.</summary>
+    public PlannedLog? LogOf(string volume) =>
+        Databases
+            .Where(database => database.Volumes.Contains(volume))
+            .Select(database => database.Log)
+            .OfType<PlannedLog>()
+            .MinBy(log => log.Reached);
+
+    /// <summary>Whether it has nothing but one database that its log brings up to date.</summary>
+    public bool HasOnlyLogged(string volume) =>
+        Databases.Where(database => database.Volumes.Contains(volume)).ToList() is [{ Log: not null } only]
+        && only.Servers.All(server => !server.Member.SharesClaim || !server.Volumes.Contains(volume));
+
+    /// <summary>The time of the oldest data that a volume gets.</summary>
+    public DateTimeOffset MomentOf(VolumeSnapshot snapshot) =>
+        HasOnlyLogged(snapshot.Name) ? LogOf(snapshot.Name)!.Reached : snapshot.CapturedAt;
+
+    public VolumesRestorePlan WithSnapshots(Func<VolumeSnapshot, VolumeSnapshot> change) =>
+        this with
+        {
+            Targets = [.. Targets.Select(target => target with { Snapshot = change(target.Snapshot) })],
+            Fills = [.. Fills.Select(fill => fill with { Snapshot = change(fill.Snapshot) })],
+        };
+
     /// <summary>Why a rollback stages a volume only after the stop; null if it does so before. A database is staged as a whole.</summary>
     public string? WhyStagedLate(string volume) =>
         Fills

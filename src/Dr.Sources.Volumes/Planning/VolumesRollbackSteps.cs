@@ -118,7 +118,7 @@ internal static class VolumesRollbackSteps
             : "it has no bound claim now; any files in its volume are moved aside";
         return new(
             $"volume {snapshot.Name}",
-            $"gets {HumanText.Size(snapshot.Bytes)}, and LOSES all that was written since {HumanText.Time(snapshot.CapturedAt)}",
+            $"gets {HumanText.Size(snapshot.Bytes)}, and LOSES all that was written since {HumanText.Time(plan.RequiredVolumes.MomentOf(snapshot))}",
             plan.RequiredVolumes.WhyStagedLate(snapshot.Name) is { } why
                 ? $"{present}; it is restored while the application is DOWN, because {why}"
                 : present

@@ -20,6 +20,8 @@ internal sealed class DatabaseTrial(
     FileBatches batches
 )
 {
+    private const string LogFile = "replay";
+
     private readonly OwnPrograms _own = new(repositories, sandbox);
 
     /// <returns>The database as its restored files have shown it, and null for the verdict if they are not a database.</returns>
@@ -67,6 +69,12 @@ internal sealed class DatabaseTrial(
             if (!restored.Succeeded)
             {
                 return (stored, NotRestored(ResticOutput.Reason(restored)));
+            }
+
+            if (stored.Log is { } log)
+            {
+                await using var file = File.Create(Path.Combine(folder, LogFile));
+                await log.WriteAsync(file, cancellationToken);
             }
 
             var parts = PartsOf(stored).Select(part => part.Name);
@@ -224,6 +232,15 @@ internal sealed class DatabaseTrial(
             server,
             sandbox.Clock
         );
+        if (
+            stored.Log is { } log
+            && await stored.Engine.Log!.ReplayAsync(restored, log.Replay, LogFile, cancellationToken)
+                is { State: not SourceProofState.Compared } failure
+        )
+        {
+            return failure;
+        }
+
         var verdict = await stored.Engine.Check!.RunAsync(restored, cancellationToken);
         var lacksParts = PartsOf(stored).Count < database.Parts?.Count;
         return verdict.State == SourceProofState.Failed && mayLackFiles && lacksParts

@@ -1,6 +1,7 @@
 using Dr.Proofs;
 using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Logs;
 using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Proving;
@@ -15,6 +16,9 @@ internal sealed record StoredDatabase(VolumeSnapshot Snapshot, SnapshotDatabase 
 
     /// <summary>Null until its files are listed.</summary>
     public long? Bytes { get; init; }
+
+    /// <summary>What is replayed onto it before its check; null for nothing.</summary>
+    public LogInput? Log { get; init; }
 
     /// <summary>The verdict of every proof if none is expected to check it; otherwise null.</summary>
     public EngineVerdict? Exemption =>
@@ -73,11 +77,14 @@ internal sealed record StoredDatabase(VolumeSnapshot Snapshot, SnapshotDatabase 
                 pair => MembershipOf(pair.Server, pair.First)
             );
         return Of(facts, engines)
-            .Select(database => database.Row)
-            .Select(row =>
-                row with
+            .Select(stored =>
+                stored.Row with
                 {
-                    Database = row.Database! with { Member = members[row.Source].FirstOrDefault() },
+                    Database = stored.Row.Database! with
+                    {
+                        Member = members[stored.Name].FirstOrDefault(),
+                        CapturedAt = stored.Snapshot.CapturedAt,
+                    },
                 }
             );
     }

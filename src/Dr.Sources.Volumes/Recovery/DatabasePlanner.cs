@@ -56,22 +56,32 @@ internal sealed class DatabasePlanner(
         using var client = volumes.IsRebuild ? null : await api.ConnectAsync(cancellationToken);
         var images = await FindImagesAsync(planned.SelectMany(group => group), cancellationToken);
         var databases = new List<PlannedDatabase>();
+        var logs = new LogPlanner(source, setup, volumes.IsRebuild);
         foreach (var group in planned)
         {
             var related = known.FindAll(group[0].IsRelatedTo);
-            var database = new PlannedDatabase(group.ConvertAll(server => ServerOf(server, group, images)))
+            var isFollowed =
+                engines.Named(group[0].Database.Engine).Log is not null && _claims.ContainsKey(group[0].Snapshot.Name);
+            var (first, log) = isFollowed ? await logs.PlanAsync(group, cancellationToken) : (group[0], null);
+            var servers = group.Prepend(first).DistinctBy(server => (server.Snapshot.Name, server.Database.Path));
+            var database = new PlannedDatabase([.. servers.Select(server => ServerOf(server, group, images))])
             {
-                LastTimeline = related.Max(server => server.Member.Timeline) ?? 0,
+                Log = log,
+                LastTimeline =
+                    related.Select(server => server.Member.Timeline).Append(logs.LastTimelineOf(first)).Max() ?? 0,
                 LastSeen = related.Max(server => server.Snapshot.CapturedAt),
                 OtherMembers = FindOtherMembers(group, all),
-                NewerMember = DatabaseGroups.FindNewer(group)?.Snapshot.Name,
+                NewerMember =
+                    DatabaseGroups.FindNewer(group) is { } member && !(log?.Reached >= member.Moment)
+                        ? member.Snapshot.Name
+                        : null,
             };
             databases.Add(
                 client is null ? database : await CompareAsync(database, captured, client, cancellationToken)
             );
         }
 
-        return volumes with
+        return volumes.WithSnapshots(snapshot => logs.Replaced.GetValueOrDefault(snapshot.Name, snapshot)) with
         {
             Databases = databases,
             Warnings = [.. volumes.Warnings, .. _warnings],

@@ -1,8 +1,12 @@
+using Dr.Errors;
 using Dr.Findings;
+using Dr.Modules.Restores;
 using Dr.Recovery.Running;
+using Dr.Segments;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Logs;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Restic;
 
@@ -12,6 +16,7 @@ namespace Dr.Sources.Volumes.Recovery;
 /// <param name="volumes">Those that are staged, by their names in the point.</param>
 internal sealed class DatabaseRecovery(
     EngineCatalog engines,
+    RestoreSource.FromPoint source,
     StepContext context,
     IReadOnlyDictionary<string, StagedVolume> volumes,
     TimeProvider clock
@@ -24,7 +29,7 @@ internal sealed class DatabaseRecovery(
     private readonly Dictionary<string, string> _failures = [];
 
     /// <param name="placed">Further volumes, which an earlier attempt has put in place.</param>
-    /// <exception cref="Errors.DrException">A node or the store has failed.</exception>
+    /// <exception cref="DrException">A node or the store has failed.</exception>
     public async Task<IReadOnlyList<RecoveryResult>> RunAsync(
         IReadOnlyList<string> placed,
         CancellationToken cancellationToken
@@ -102,7 +107,18 @@ internal sealed class DatabaseRecovery(
                         : await RecoverAsync(database, cancellationToken)
                 );
             }
-            catch (RecoveryException exception)
+            catch (RecoveryException exception) when (database.Log is { Replay: not null, IsOptional: false } log)
+            {
+                throw new DrException(
+                    ErrorCode.Failed,
+                    $"cannot recover {database.Name} to {RestoreMoment.Text(log.Reached)}: {exception.Message}",
+                    "its volumes have not been replaced; fix the cause, or restore an earlier moment, or a point without --at"
+                );
+            }
+            catch (Exception exception)
+                when (exception is RecoveryException
+                    || (exception is IntegrityException && database.Log?.IsOptional == true)
+                )
             {
                 _failures[database.Name] = exception.Message;
                 await ReadStatesAsync(cancellationToken);
@@ -140,8 +156,11 @@ internal sealed class DatabaseRecovery(
 
         context.Report($"recovering {database.Engine} at {database.Name}");
         var servers = staged.ConvertAll(ServerOf);
+        var log = database.Log?.Replay is { } replay
+            ? new LogInput(StoredLogs.Of(source, context.Folder), replay)
+            : null;
         var recovered = await RecoveryOf(database)
-            .RecoverAsync(new(database, servers[0], servers[1..], clock.GetUtcNow()), cancellationToken);
+            .RecoverAsync(new(database, servers[0], servers[1..], clock.GetUtcNow()) { Log = log }, cancellationToken);
         return new(
             database.Name,
             recovered.Summary,

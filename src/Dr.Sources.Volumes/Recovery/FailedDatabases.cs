@@ -12,11 +12,7 @@ internal static class FailedDatabases
     public static VolumesRestorePlan Mark(VolumesRestorePlan plan, CatalogListing listing, RecoveryPoint point)
     {
         var failed = FailedIn(listing, point);
-        return plan with
-        {
-            Targets = [.. plan.Targets.Select(target => target with { Snapshot = Mark(target.Snapshot, failed) })],
-            Fills = [.. plan.Fills.Select(fill => fill with { Snapshot = Mark(fill.Snapshot, failed) })],
-        };
+        return plan.WithSnapshots(snapshot => Mark(snapshot, failed));
     }
 
     // A snapshot that was captured after the point has the damage that a proof has found up to then.

@@ -88,7 +88,7 @@ internal sealed class FillAction(
             where !volumes.IsRebuild || context.Facts<BlockedClaims>(VolumesSteps.Block).Claims.Contains(fill.Claim)
             where !OnlyStages || volumes.WhyStagedLate(fill.Snapshot.Name) is null
             group new ClaimFill(client, context, fill) by volumes.UnitOf(fill.Snapshot.Name) into claims
-            select new UnitFill([.. claims], engines, context, tools.Clock),
+            select new UnitFill([.. claims], engines, source, context, tools.Clock),
         ];
     }
 

@@ -50,7 +50,9 @@ internal sealed class RecoverAction(
                     volumes[target.Snapshot.Name] = new(node, new NodeVolume(plan.Run, target, folder));
                 }
 
-                results.Add(await new DatabaseRecovery(engines, context, volumes, tools.Clock).RunAsync([], stop));
+                results.Add(
+                    await new DatabaseRecovery(engines, source, context, volumes, tools.Clock).RunAsync([], stop)
+                );
             }
         );
         var all = results.SelectMany(unit => unit).OrderBy(result => result.Name, StringComparer.Ordinal).ToList();

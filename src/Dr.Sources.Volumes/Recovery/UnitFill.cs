@@ -1,4 +1,5 @@
 using Dr.Errors;
+using Dr.Modules.Restores;
 using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Databases;
 
@@ -8,6 +9,7 @@ namespace Dr.Sources.Volumes.Recovery;
 internal sealed class UnitFill(
     IReadOnlyList<ClaimFill> claims,
     EngineCatalog engines,
+    RestoreSource.FromPoint source,
     StepContext context,
     TimeProvider clock
 )
@@ -39,7 +41,7 @@ internal sealed class UnitFill(
                 .Where(claim => claim.Staged is not null)
                 .ToDictionary(claim => claim.Fill.Snapshot.Name, claim => claim.Staged!);
             var placed = claims.Where(claim => claim.IsPlaced).Select(claim => claim.Fill.Snapshot.Name);
-            Databases = await new DatabaseRecovery(engines, context, staged, clock).RunAsync(
+            Databases = await new DatabaseRecovery(engines, source, context, staged, clock).RunAsync(
                 [.. placed],
                 cancellationToken
             );

@@ -91,7 +91,9 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
             ),
             _ => (plan, VolumesPlanner.ForRebuild(inventory, Chosen())),
         };
-        plan = volumes is null ? plan : await AddCheckedAsync(plan, volumes, point, cancellationToken);
+        plan = volumes is null
+            ? plan
+            : LogDecisions.Add(await AddCheckedAsync(plan, volumes, point, cancellationToken), point);
         if (inventory.Rollback is not null)
         {
             return await new VolumesRollbackPlanner(tools, setup, ApiOf(plan.Inventory)).CompleteAsync(
@@ -188,23 +190,20 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
     )
     {
         var stored = source.Base ?? source;
-        IEnumerable<VolumeSnapshot> newer = [];
-        if (volumes.Destinations().Any() && await ListAsync(stored.Catalog, cancellationToken) is { } listing)
-        {
-            // The snapshots of an undo are not those that a proof has checked.
-            volumes = plan.Inventory.Rollback?.Undoes is null
-                ? FailedDatabases.Mark(volumes, listing, stored.Point)
-                : volumes;
-            newer = listing
-                .Points.TakeWhile(entry => entry.Point.Id > stored.Point.Id)
-                .SelectMany(entry => VolumesFacts.Of(entry.Point.Manifest).Snapshots);
-        }
-
+        var listing = volumes.Destinations().Any() ? await ListAsync(stored.Catalog, cancellationToken) : null;
+        var newer = (listing?.Points ?? [])
+            .TakeWhile(entry => entry.Point.Id > stored.Point.Id)
+            .SelectMany(entry => VolumesFacts.Of(entry.Point.Manifest).Snapshots);
         var planner = new DatabasePlanner(engines, new(tools, source, null, cancellationToken), setup, source, volumes)
         {
             LaterClaims = plan.LaterClaims,
         };
-        return await planner.AddAsync(newer, ApiOf(plan.Inventory), cancellationToken);
+        volumes = await planner.AddAsync(newer, ApiOf(plan.Inventory), cancellationToken);
+
+        // The snapshots of an undo are not those that a proof has checked.
+        return listing is not null && plan.Inventory.Rollback?.Undoes is null
+            ? FailedDatabases.Mark(volumes, listing, stored.Point)
+            : volumes;
     }
 
     private static async Task<CatalogListing?> ListAsync(Catalog? catalog, CancellationToken cancellationToken)

@@ -30,21 +30,26 @@ internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage, 
         CancellationToken cancellationToken
     )
     {
+        var ofLogs =
+            from log in await new LogRetention(storage).PlanAsync(catalog, cancellationToken)
+            where log.Decision.Base is not null
+            select new PointReference(log.Decision.Base!.Value, "base of the logs of databases");
         var captures = await CaptureLog.Of(storage).ListAsync(null, cancellationToken);
         if (!captures.SelectMany(same => same).Any(entry => entry.Kind is CaptureKind.Scheduled or CaptureKind.Manual))
         {
-            return [];
+            return [.. ofLogs.Distinct()];
         }
 
         var usable = (await catalog.ListAsync(cancellationToken)).Points.Where(entry =>
             entry.OwnState != PointState.Suspect
         );
-        return CaptureRetention.Bases(
+        var ofCaptures = CaptureRetention.Bases(
             captures,
             [.. usable.Select(entry => entry.Point)],
             policy,
             storage.Clock.GetUtcNow()
         );
+        return [.. ofCaptures.Union(ofLogs)];
     }
 
     public Task<IReadOnlyList<Finding>> ExpireAsync(
@@ -54,14 +59,19 @@ internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage, 
     ) =>
         TryAsync(async () =>
         {
-            if (await FindExpiredAsync(policy, cancellationToken) is [_, ..] expired)
+            var logs = new LogRetention(storage);
+            var kept = await logs.PlanAsync(Catalog, cancellationToken);
+            var findings = await logs.RemoveAsync(kept, cancellationToken);
+            var expired = await FindExpiredAsync(policy, cancellationToken);
+            expired.RemoveAll(capture => kept.Exists(log => log.Needs(capture)));
+            if (expired.Count > 0)
             {
                 // A prune that is removing data relies on the captures that it has not read yet.
                 await using var shared = await storage.Leases.ForSharedData().AcquireAsync(Purpose, cancellationToken);
                 await RemoveAsync(expired, lease, cancellationToken);
             }
 
-            return [];
+            return findings;
         });
 
     public Task<IReadOnlyList<Finding>> PruneAsync(CancellationToken cancellationToken) =>

@@ -86,12 +86,12 @@ internal sealed class KubeadmSite : IAsyncDisposable
     }
 
     /// <summary>Starts the service with nothing scheduled, and waits until it stores changes.</summary>
-    public async Task<RunningProgram> FollowAsync()
+    public async Task<RunningProgram> FollowAsync(string every = "1s")
     {
         var configuration = await System.IO.File.ReadAllTextAsync(File("dr.yaml"), Cancellation);
         await System.IO.File.WriteAllTextAsync(
             File("dr.yaml"),
-            configuration.Replace("every: 10s", "every: 1s", StringComparison.Ordinal)
+            configuration.Replace("every: 10s", $"every: {every}", StringComparison.Ordinal)
                 + "\nschedule: {proof: never, prune: never, check: never, drill: never}\n",
             Cancellation
         );

@@ -45,6 +45,49 @@ internal sealed class LabGitea(KubeadmSite site)
         return (double)(await writer.EndAsync(Cancellation)).AssertExitCode(0).Json["perSecond"]!;
     }
 
+    /// <summary>Opens issues for some time, and during a disaster.</summary>
+    /// <returns>By title: how long before the disaster began Gitea acknowledged the issue.</returns>
+    public async Task<Dictionary<string, TimeSpan>> ReportUntilAsync(string name, Func<Task> disaster)
+    {
+        using var writer = RunningProgram.Start(Client("report", name));
+        await Task.Delay(TimeSpan.FromSeconds(25), TimeProvider.System, Cancellation);
+        var began = TimeProvider.System.GetUtcNow();
+        await disaster();
+        var lines = (await writer.KillAsync(Cancellation)).Output.Trim().Split('\n').Select(line => line.Split(' '));
+        return lines.ToDictionary(
+            words => words[0],
+            words => began - DateTimeOffset.FromUnixTimeMilliseconds(long.Parse(words[1], provider: null))
+        );
+    }
+
+    public async Task<string[]> ListIssuesAsync()
+    {
+        await WaitUntilServingAsync();
+        return (await Client("issues").RunAsync(Cancellation)).AssertExitCode(0).Output.Trim().Split(' ');
+    }
+
+    public Task<string> QueryAsync(string sql) =>
+        site.KubectlAsync("-n", Name, "exec", Database, "-c", "postgres", "--", "psql", "-U", Name, "-Atc", sql);
+
+    /// <summary>Waits until the stored log of its database continues a backup, and reaches the present.</summary>
+    public Task AwaitFollowedAsync()
+    {
+        var now = TimeProvider.System.GetUtcNow();
+        return Waiting.UntilAsync(
+            "its database is followed",
+            Waiting.WaitTimeout,
+            async _ =>
+            {
+                await Task.Delay(TimeSpan.FromSeconds(3), TimeProvider.System, Cancellation);
+                var windows = (await site.RunAsync("dr-restore list --json")).Json["covered"]!.AsArray();
+                return windows.Any(window =>
+                    $"{window!["source"]}" == "gitea/postgres:/pgdata" && (DateTimeOffset)window["until"]! > now
+                );
+            },
+            Cancellation
+        );
+    }
+
     /// <summary>Scales both workloads to zero, and waits until their pods are gone.</summary>
     public async Task StopAsync()
     {

@@ -6,11 +6,14 @@ Usage: client.py URL setup       creates a token and the issue for attachments. 
        client.py URL check TIME  fails unless Gitea has the state of that time (ISO 8601), and accepts writes
        client.py URL add NAME    creates a repository with a commit, and an attachment
        client.py URL list        prints all repositories, commits and attachments, and fails if one is unusable
+       client.py URL report NAME opens two issues per second until one fails, and prints each title with the time of its response
+       client.py URL issues      prints the titles of all issues
 
 The token, the journal and the commits are kept in the current directory.
 """
 
 import base64
+import itertools
 import json
 import os
 import random
@@ -217,6 +220,22 @@ def list_contents():
     print(*sorted(found))
 
 
+def report(name):
+    for number in itertools.count():
+        try:
+            post(f"/repos/{USER}/{TRACKER}/issues", title=f"{name}-{number}")
+        except OSError:
+            return
+        print(f"{name}-{number}", int(time.time() * 1000), flush=True)
+        time.sleep(INTERVAL_SECONDS)
+
+
+def list_issues():
+    pages = (get(f"/repos/{USER}/{TRACKER}/issues?limit=50&page={page}") for page in itertools.count(1))
+    print(*(issue["title"] for page in itertools.takewhile(bool, pages) for issue in page))
+
+
 if __name__ == "__main__":
     URL = sys.argv[1]
-    {"setup": setup, "write": write, "check": check, "add": add, "list": list_contents}[sys.argv[2]](*sys.argv[3:])
+    commands = {"setup": setup, "write": write, "check": check, "add": add, "list": list_contents, "report": report, "issues": list_issues}
+    commands[sys.argv[2]](*sys.argv[3:])

@@ -3,6 +3,7 @@ using Dr.Modules.Nodes;
 using Dr.Node.Protocol;
 using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Editing;
+using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Engines.PostgreSql;
@@ -39,6 +40,7 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
     private long _segmentSize;
     private (WalRange Wal, byte[] Label, byte[] Control)? _stopped;
     private long _mark;
+    private bool _sharesClaim;
 
     public DatabaseServer Server => login.Server;
 
@@ -155,7 +157,17 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
         await global.WriteAsync(Control, control, stored, names[0], cancellationToken);
         var slots = await QueryAsync(PermanentSlotsQuery, cancellationToken);
         await KeepSlotsAsync(await data.OpenAsync("pg_replslot", cancellationToken), slots, cancellationToken);
+        _sharesClaim = await OtherFiles.ExistAsync(Server, editors, cancellationToken);
     }
+
+    public DatabaseMember? Complete(DatabaseMember? member) =>
+        member is null
+            ? null
+            : member with
+            {
+                LogEnd = IsReplica || member.Role != MemberRole.Primary ? null : Range.End,
+                SharesClaim = _sharesClaim,
+            };
 
     public ValueTask DisposeAsync() => session.DisposeAsync();
 

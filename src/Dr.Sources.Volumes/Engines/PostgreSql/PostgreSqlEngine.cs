@@ -22,6 +22,8 @@ internal sealed partial class PostgreSqlEngine : DatabaseEngine
 
     public override IServerRecovery Recovery { get; } = new PostgreSqlRecovery();
 
+    public override IEngineLog Log { get; } = new PostgreSqlLog();
+
     public override IEnumerable<FoundDatabase> Recognize(FileSamples files) =>
         from directory in files.DirectoriesWith(name => name == Control)
         where Path.GetFileName(directory) == "global"

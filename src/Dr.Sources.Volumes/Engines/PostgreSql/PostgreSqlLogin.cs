@@ -97,11 +97,8 @@ internal sealed partial class PostgreSqlLogin(DatabaseServer server, string vari
                     var login = new PostgreSqlLogin(server, variables, int.Parse(number, provider: null))
                     {
                         DataSettings = PostgreSqlSettings.Parse(lines),
-                        State = ServerState.Parse(
-                            (await process.RunAsync(s_state, variables, cancellationToken)).Output
-                        ),
                     };
-                    return Checked(login, level);
+                    return Checked(await login.RefreshAsync(cancellationToken), level);
                 }
 
                 refusal ??= result.Succeeded ? $"{account} is not a superuser" : result.Error.Split('\n')[0];
@@ -113,6 +110,14 @@ internal sealed partial class PostgreSqlLogin(DatabaseServer server, string vari
             "allow the superuser on the local socket in pg_hba.conf, or give its container POSTGRES_USER and POSTGRES_PASSWORD; its image needs psql"
         );
     }
+
+    /// <summary>The same login, with the present state.</summary>
+    public async Task<PostgreSqlLogin> RefreshAsync(CancellationToken cancellationToken) =>
+        new(server, variables, version)
+        {
+            DataSettings = DataSettings,
+            State = ServerState.Parse((await server.Process.RunAsync(s_state, variables, cancellationToken)).Output),
+        };
 
     public DatabaseMember? MemberAmong(IReadOnlyList<IServerLogin> group) => State?.ToMember();
 

@@ -21,9 +21,22 @@ internal sealed class PostgreSqlRecovery : IServerRecovery
         printf '%s\n' '' '# Added by Dr, because this is a clone.' 'archive_mode = off' "restore_command = ''" >>postgresql.auto.conf
         """;
 
-    private static readonly string s_promote = EmbeddedScript.Read(typeof(PostgreSqlRecovery), "promote.sh");
     private static readonly string s_receive =
         $"entries='{Replicated}'\n" + EmbeddedScript.Read(typeof(PostgreSqlRecovery), "fill-replica.sh");
+
+    public static string Promote { get; } = EmbeddedScript.Read(typeof(PostgreSqlRecovery), "promote.sh");
+
+    public static string ReceiveWal { get; } = EmbeddedScript.Read(typeof(PostgreSqlRecovery), "receive-wal.sh");
+
+    /// <summary>For both scripts.</summary>
+    public static string[] ParametersOf(LogReplay replay) =>
+        [
+            $"{replay.To.Offset}",
+            string.Join(' ', replay.Forks.Select(fork => $"{fork.Timeline}:{fork.Start}")),
+            $"{replay.From.Timeline}",
+            $"{replay.From.Offset}",
+            $"{replay.FileSize}",
+        ];
 
     public Task<DatabaseMember?> IdentifyAsync(StoredDirectory data, CancellationToken cancellationToken) =>
         StoredCluster.IdentifyAsync(data, cancellationToken);
@@ -73,7 +86,13 @@ internal sealed class PostgreSqlRecovery : IServerRecovery
         );
         var waiting = histories[0].Present == 0 ? "all" : histories[0].Waiting ?? "none";
         var lowest = Timelines.Choose(database, histories);
-        var output = await primary.RunWithProgramsAsync(s_promote, [$"{lowest}", waiting], cancellationToken);
+        var output = database.Log is { } log
+            ? await primary.FeedAsync(
+                new("pg_wal", ReceiveWal, ParametersOf(log.Replay), log.WriteAsync),
+                stop => primary.RunWithProgramsAsync(Promote, [$"{lowest}", "none", .. ParametersOf(log.Replay)], stop),
+                cancellationToken
+            )
+            : await primary.RunWithProgramsAsync(Promote, [$"{lowest}", waiting], cancellationToken);
         if (output.Length == 0)
         {
             return new("needs no new timeline with wal_level minimal");

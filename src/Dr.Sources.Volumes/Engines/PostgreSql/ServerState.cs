@@ -18,6 +18,9 @@ internal sealed record ServerState(string Identifier, bool IsReplica, long Timel
             'identifier', ((system_identifier + 18446744073709551616) % 18446744073709551616)::text,
             'isReplica', pg_is_in_recovery(),
             'timeline', timeline,
+            'startedAt', pg_postmaster_start_time(),
+            'segmentSize', pg_size_bytes(current_setting('wal_segment_size')),
+            'pageSize', current_setting('wal_block_size')::int,
             'history', pg_read_file('pg_wal/' || upper(lpad(to_hex(timeline), 8, '0')) || '.history', 0, 500000, true),
             'isStreaming', received_tli IS NOT NULL,
             'followsArchive', coalesce(current_setting('primary_conninfo', true) = '' AND current_setting('restore_command', true) <> '', false),
@@ -40,6 +43,14 @@ internal sealed record ServerState(string Identifier, bool IsReplica, long Timel
 
     /// <summary>The history file of its timeline; null if there is none.</summary>
     public string? History { get; init; }
+
+    /// <summary>By its own clock.</summary>
+    public DateTimeOffset StartedAt { get; init; }
+
+    /// <summary>Of its WAL, like <see cref="PageSize"/>.</summary>
+    public long SegmentSize { get; init; }
+
+    public int PageSize { get; init; }
 
     public bool IsStreaming { get; init; }
 

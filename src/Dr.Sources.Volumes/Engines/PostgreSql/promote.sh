@@ -2,10 +2,19 @@
 # Replays all WAL of a staged primary, starts a new timeline at its end, and shuts the cluster down cleanly. Runs in its sandbox.
 # $1: the lowest number that the new timeline may have
 # $2: the oldest segment that the source has never archived, `none`, or `all` if that is unknown
+# $3, $4: if receive-wal.sh adds WAL meanwhile, its first two parameters
 # Prints the timeline, and the position at which it begins.
-timeline=$1 waiting=$2
+timeline=$1 waiting=$2 end=${3:-} forks=${4:-}
 read -r major <PG_VERSION || exit 1
 umask 077
+
+# The restore command only waits until a segment is complete. It then fails, so the server reads that file from pg_wal.
+# shellcheck disable=SC2016 # the server's shell expands these
+export await_segment='[ ${#file} = 24 ] || exit 1
+  echo "${file#????????}" >pg_wal/.dr-wanted
+  until [ -e pg_wal/.dr-end ] || { read -r sent <pg_wal/.dr-sent && [ $((0x$sent)) -ge $((0x${file#????????})) ]; }; do
+    sleep 0.02
+  done 2>/dev/null'
 
 fail() {
   echo "$1" >&2
@@ -28,15 +37,19 @@ control() {
   "$bin/pg_controldata" . | sed -n "s/^$1: *//p"
 }
 
+position_text() {
+  printf %X/%X $(($1 >> 32)) $(($1 % (1 << 32)))
+}
+
 history_of() {
   printf 'pg_wal/%08X.history' "$1"
 }
 
-# write_history TIMELINE POSITION: lets that timeline branch off the current one.
+# write_history TIMELINE POSITION [REASON]: lets that timeline branch off the current one.
 write_history() {
   {
     [ ! -e "$(history_of "$current")" ] || cat "$(history_of "$current")"
-    printf '%s\t%s\trestored by Dr\n' "$current" "$2"
+    printf '%s\t%s\t%s\n' "$current" "$2" "${3:-restored by Dr}"
   } >"$(history_of "$1")"
 }
 
@@ -44,7 +57,7 @@ write_history() {
 # archive_mode only marks files for the workload's archiver. With a lower mode, the recovery would remove those that wait.
 write_settings() {
   printf '%s\n' \
-    "data_directory = '$PWD'" \
+    "data_directory = '.'" \
     "wal_level = $(control 'wal_level setting')" \
     "wal_log_hints = $(control 'wal_log_hints setting')" \
     "track_commit_timestamp = $(control 'track_commit_timestamp setting')" \
@@ -60,7 +73,8 @@ write_settings() {
     "fsync = off" \
     "hot_standby = off" \
     "archive_mode = always" \
-    "restore_command = 'exit 1'" \
+    "dynamic_shared_memory_type = mmap" \
+    "restore_command = '${end:+file=%f; eval \"\$await_segment\"; }exit 1'" \
     "recovery_target_timeline = $((timeline - 1))" \
     "log_line_prefix = ''"
   if [ "$major" -ge 18 ]; then
@@ -108,6 +122,10 @@ fi
 current=$(control "Latest checkpoint's TimeLineID")
 promoted=$(control "Min recovery ending loc's timeline")
 [ "$promoted" -le "$current" ] || current=$promoted
+for fork in $forks; do
+  write_history "${fork%:*}" "$(position_text "${fork#*:}")" 'no recovery target specified'
+  current=${fork%:*}
+done
 for file in pg_wal/[0-9A-F]*.history; do
   name=${file#*/}
   if [ -e "$file" ] && [ $((0x${name%.*})) -gt "$current" ] && [ $((0x${name%.*} + 2)) -gt "$timeline" ]; then
@@ -118,22 +136,32 @@ done
 
 # PostgreSQL takes the number after its target timeline. That target is one which begins at a position that is never reached.
 [ $((timeline - 1)) = "$current" ] || write_history $((timeline - 1)) FFFFFFFF/0
-write_settings >/tmp/postgresql.conf
+write_settings >"$HOME/postgresql.conf"
 chmod g-w,o= .
 rm -f postmaster.pid
 [ ! -e postgresql.auto.conf ] || mv postgresql.auto.conf .dr-auto.conf
 true >recovery.signal
+# At its end, a recovery reads the record of each prepared transaction again.
+[ -z "$end" ] || [ "$(control 'max_prepared_xacts setting')" = 0 ] || true >pg_wal/.dr-keep
 if [ "$(control 'Database cluster state')" = 'shut down' ] && [ ! -e backup_label ]; then
   rename_forks _init _dr
 fi
 
 # The server also shuts down cleanly if it cannot open the database, for example without its locale. Its control file has the result.
-"$bin/postgres" --single -D /tmp template1 </dev/null >/dev/null 2>/tmp/log || true
+"$bin/postgres" --single -D "$HOME" template1 </dev/null >/dev/null 2>"$HOME/log" || true
 if [ "$(control 'Database cluster state') $(control "Latest checkpoint's TimeLineID")" != "shut down $timeline" ]; then
-  fail "$(grep -m 1 -E '^(PANIC|FATAL)' /tmp/log || echo "the server has ended after: $(tail -n 1 /tmp/log)")"
+  fail "$(grep -m 1 -E '^(PANIC|FATAL)' "$HOME/log" || echo "the server has ended after: $(tail -n 1 "$HOME/log")")"
 fi
 
 position=$(tail -n 1 "$(history_of "$timeline")" | cut -f 2)
+if [ -n "$end" ]; then
+  # The server takes a damaged record for the end of the WAL.
+  [ "$position" = "$(position_text "$end")" ] || fail "its WAL has ended at $position instead of $(position_text "$end")"
+  until [ -e pg_wal/.dr-end ]; do
+    sleep 0.02
+  done
+  rm -f pg_wal/.dr-end pg_wal/.dr-keep pg_wal/.dr-sent pg_wal/.dr-wanted
+fi
 write_history "$timeline" "$position"
 [ $((timeline - 1)) = "$current" ] || rm "$(history_of $((timeline - 1)))"
 [ ! -e .dr-auto.conf ] || mv .dr-auto.conf postgresql.auto.conf

@@ -1,0 +1,35 @@
+namespace Dr.Sources.Volumes.Format;
+
+/// <summary>The JSON that follows the bytes of the log in a segment's encrypted data.</summary>
+/// <param name="Earlier">The last commit before this segment; null if the chain has none.</param>
+/// <param name="EarlierEvents">The number of the previous segment that has events; null if none has.</param>
+internal sealed record LogNotes(LogCommit? Earlier, long? EarlierEvents)
+{
+    /// <summary>Each millisecond since 1970 that has a commit.</summary>
+    public List<long> Times { get; init; } = [];
+
+    /// <summary>For each of those, the position after its last commit.</summary>
+    public List<long> Ends { get; init; } = [];
+
+    public List<LogEvent> Events { get; init; } = [];
+
+    /// <returns>Null if the chain has no commit by that time.</returns>
+    public LogPlace? EndAt(DateTimeOffset time, long timeline) =>
+        Times.FindLastIndex(commit => commit <= time.ToUnixTimeMilliseconds()) is >= 0 and var index
+            ? new(timeline, Ends[index])
+            : Earlier?.End;
+}
+
+/// <summary>What one transaction has destroyed in one table or database.</summary>
+/// <param name="Time">The state one millisecond earlier does not have it.</param>
+/// <param name="Rows">Exact for a delete or an update, and otherwise an estimate.</param>
+public sealed record LogEvent(DateTimeOffset Time, LogEventKind Kind, string Name, long Rows);
+
+public enum LogEventKind
+{
+    Update,
+    Delete,
+    Truncate,
+    DropTable,
+    DropDatabase,
+}

@@ -1,0 +1,162 @@
+using System.Text.Json;
+using Dr.Errors;
+using Dr.Infrastructure.FileSystem;
+using Dr.Json;
+using Dr.Modules.Restores;
+using Dr.Pipelines.Age;
+using Dr.Segments;
+using Dr.Sources.Volumes.Format;
+
+namespace Dr.Sources.Volumes.Logs;
+
+/// <summary>Reads the logs of a cluster's databases from one store.</summary>
+/// <remarks>Its methods throw an <see cref="IntegrityException"/> if a segment that they need is missing or damaged.</remarks>
+/// <param name="scratch">A private folder for temporary files.</param>
+internal sealed class StoredLogs(SegmentReader segments, IReadOnlyList<Identity> identities, string scratch)
+{
+    private const int BufferSize = 64 << 10;
+
+    private readonly RecordReader _data = new(segments, identities, () => new ScratchStream(scratch, BufferSize));
+
+    public SegmentReader Segments => segments;
+
+    public static StoredLogs Of(RestoreSource.FromPoint source, string scratch) =>
+        new(
+            new(source.Reader.Store, source.Reader.Layout, source.Catalog?.Trusted ?? []),
+            source.Reader.Identities,
+            scratch
+        );
+
+    /// <summary>Verifies the headers from a backup on, until one covers a time.</summary>
+    /// <param name="time">Null for the end of the chain.</param>
+    /// <returns>The intact ones, and the damage at which they end.</returns>
+    public async Task<(List<SegmentHeader> Path, IntegrityException? Damage)> ReadPathAsync(
+        StoredChain chain,
+        LogPlace from,
+        DateTimeOffset? time,
+        CancellationToken cancellationToken
+    )
+    {
+        var path = new List<SegmentHeader>();
+        try
+        {
+            var first = await chain.SeekAsync(segments, from, cancellationToken) ?? chain.Last;
+            while (first.From.Offset > from.Offset)
+            {
+                first = await segments.ReadAsync(chain.Segments, first.Number - 1, cancellationToken);
+            }
+
+            var expected = chain.Segments with { Numbers = [chain.Last.Number + (chain.IsCutOff ? 1 : 0)] };
+            await foreach (var header in segments.ReadOnAsync(expected, first, cancellationToken))
+            {
+                path.Add(header);
+                if (header.Until >= time)
+                {
+                    break;
+                }
+            }
+
+            return (path, null);
+        }
+        catch (IntegrityException damage)
+        {
+            return (path, damage);
+        }
+    }
+
+    /// <param name="path">See <see cref="ReadPathAsync"/>.</param>
+    /// <returns>Null if no transaction was committed between the backup and that time.</returns>
+    /// <exception cref="KeyException">No identity opens a segment.</exception>
+    public async Task<LogReplay?> PlanAsync(
+        List<SegmentHeader> path,
+        LogPlace from,
+        DateTimeOffset? time,
+        CancellationToken cancellationToken
+    )
+    {
+        _data.RefuseClosed(path);
+        var to = path is [.., var end] ? LogFacts.Of(end).LastCommit?.End : null;
+        if (path.Find(header => LogFacts.Of(header).LastCommit?.Time > time) is { } later)
+        {
+            to = (await ReadNotesAsync(later, cancellationToken))?.EndAt(time!.Value, LogFacts.Of(later).Timeline);
+        }
+
+        if (to is null || !to.IsAfter(from))
+        {
+            return null;
+        }
+
+        var last = path.First(header => !to.IsAfter(LogFacts.EndOf(header)));
+        var facts = LogFacts.Of(last);
+        return new(
+            new(last.Source, last.Chain, path[0].Number, last.Number, last.OwnDigest),
+            from,
+            to,
+            [.. facts.Branches.Where(branch => branch.Timeline > from.Timeline)],
+            facts.FileSize
+        );
+    }
+
+    /// <returns>Null if the segment has no data.</returns>
+    public async Task<LogNotes?> ReadNotesAsync(SegmentHeader header, CancellationToken cancellationToken)
+    {
+        await foreach (
+            var (_, plain) in _data.OpenAllAsync(header.StoredDigest is null ? [] : [header], cancellationToken)
+        )
+        {
+            plain.Position = header.To.Offset - header.From.Offset;
+            return await JsonSerializer.DeserializeAsync<LogNotes>(plain, DrJson.Line, cancellationToken);
+        }
+
+        return null;
+    }
+
+    /// <summary>Writes the bytes of a replay in order, without those that a failover has abandoned. Each segment is verified first.</summary>
+    public async Task WriteAsync(LogReplay replay, Stream output, CancellationToken cancellationToken)
+    {
+        var (stream, id, first, last, digest) = replay.Segments;
+        var chain = new SegmentChain(stream, id, [last]);
+        var headers = await segments
+            .ReadOnAsync(chain, await segments.ReadAsync(chain, first, cancellationToken), cancellationToken)
+            .ToListAsync(cancellationToken);
+        if (headers[^1].OwnDigest != digest)
+        {
+            throw new IntegrityException(
+                $"the log of {headers[^1].Subject} was replaced after the plan was made",
+                "start a new run"
+            );
+        }
+
+        var position = replay.From.Offset;
+        var buffer = new byte[BufferSize];
+        await foreach (
+            var (header, plain) in _data.OpenAllAsync(
+                headers.FindAll(header => header.To.Offset > header.From.Offset),
+                cancellationToken
+            )
+        )
+        {
+            var timeline = LogFacts.Of(header).Timeline;
+            var end = Math.Min(
+                header.To.Offset,
+                replay.Forks.FirstOrDefault(fork => fork.Timeline > timeline)?.Start ?? replay.To.Offset
+            );
+            while (position < end)
+            {
+                var count = (int)Math.Min(buffer.Length, end - position);
+                plain.Position = position - header.From.Offset;
+                plain.ReadExactly(buffer, 0, count);
+                await output.WriteAsync(buffer.AsMemory(0, count), cancellationToken);
+                position += count;
+            }
+        }
+    }
+}
+
+/// <summary>A replay, and the store that has its bytes.</summary>
+internal sealed record LogInput(StoredLogs Logs, LogReplay Replay)
+{
+    /// <inheritdoc cref="StoredLogs.WriteAsync"/>
+    public Task WriteAsync(Stream output, CancellationToken cancellationToken) =>
+        Logs.WriteAsync(Replay, output, cancellationToken);
+}

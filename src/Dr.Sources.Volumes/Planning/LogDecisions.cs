@@ -1,0 +1,77 @@
+using Dr.Findings;
+using Dr.Infrastructure.Wording;
+using Dr.Modules.Restores;
+using Dr.Recovery;
+using Dr.Segments;
+using Dr.Sources.Volumes.Format;
+
+namespace Dr.Sources.Volumes.Planning;
+
+/// <summary>What a plan says about the databases that their logs take to a moment, and about the files that stay behind. Pure.</summary>
+internal static class LogDecisions
+{
+    public static RestorePlan Add(RestorePlan plan, RestoreSource.FromPoint source)
+    {
+        var databases = plan.RequiredVolumes.Databases.Where(database => database.Log is not null).ToList();
+        var notices = databases
+            .Where(database => database.Log!.Replay is not null)
+            .Select(database => OlderFiles(plan, database, source));
+        return plan.With([.. databases.Select(DecisionOf)], []) with
+        {
+            Notices = [.. plan.Notices, .. notices.OfType<Finding>()],
+        };
+    }
+
+    private static Decision DecisionOf(PlannedDatabase database)
+    {
+        var (reached, shortfall, replay) = database.Log!;
+        var how = replay is null
+            ? "its backup has all commits up to then"
+            : $"{HumanText.Size(replay.Bytes)} of its log are replayed onto its backup";
+        return new(
+            $"moment of {database.Name}",
+            RestoreMoment.Text(reached),
+            shortfall is null ? how : $"OLDER than requested: {shortfall}"
+        );
+    }
+
+    private static Finding? OlderFiles(RestorePlan plan, PlannedDatabase database, RestoreSource.FromPoint source)
+    {
+        var volumes = plan.RequiredVolumes;
+        var space = database.First.Name.Split('/')[0];
+        var older = volumes
+            .Destinations()
+            .Select(target => target.Snapshot)
+            .Where(snapshot => snapshot.Name.Split('/')[0] == space && !volumes.HasOnlyLogged(snapshot.Name))
+            .ToList();
+        if (older.Count == 0)
+        {
+            return null;
+        }
+
+        var agreed = VolumesFacts
+            .Of(source.Point.Manifest)
+            .Snapshots.First(snapshot => snapshot.Name == database.First.Name)
+            .Moment;
+        var hint = "no backup has both of one moment; check the application afterwards";
+        if (agreed is { } moment && older.TrueForAll(snapshot => snapshot.Moment == agreed))
+        {
+            var ofPoint = plan.Claims is null
+                ? $"the point {source.Point.Id} without --at"
+                : $"`--from {source.Point.Id}` instead";
+            hint =
+                $"they last agreed at {RestoreMoment.Text(moment)}; for that state, use {(moment < source.Point.CompletedAt ? ofPoint : $"`--at {RestoreMoment.Text(moment)}`")}";
+        }
+
+        var alone = plan.Inventory.Rollback is { Claim: null }
+            ? $". To keep the present files, roll back only pvc/{database.First.Claim}"
+            : "";
+        return new Finding(
+            Severity.Notice,
+            Codes.Volumes.OlderFiles,
+            database.Name,
+            $"the database is as of {RestoreMoment.Text(database.Log!.Reached)}, but the files on {string.Join(", ", older.Select(snapshot => snapshot.Name))} are as of {RestoreMoment.Text(older.Min(snapshot => snapshot.CapturedAt))}, so it may refer to files that are missing",
+            hint + alone
+        );
+    }
+}
