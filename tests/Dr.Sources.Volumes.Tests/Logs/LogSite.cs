@@ -23,9 +23,9 @@ public abstract class LogSite(SharedApiServer servers) : IAsyncLifetime
     /// <summary>Oldest first.</summary>
     private protected string[] Segments => SegmentsIn("store/dr/production/streams");
 
-    /// <summary>The entry of the database in the newest index; null if it has none.</summary>
+    /// <summary>The entry of the database in the last index but one, because the newest may still be locked.</summary>
     private protected StreamEnd? End =>
-        SegmentsIn("store/dr/production/segments/databases") is [.., var file]
+        SegmentsIn("store/dr/production/segments/databases") is [.., var file, _]
             ? HeaderOf(file).Index!.Streams.SingleOrDefault(end => end.Stream is not null)
             : null;
 

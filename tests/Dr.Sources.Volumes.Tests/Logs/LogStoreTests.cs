@@ -116,7 +116,7 @@ public sealed class LogStoreTests(SharedApiServer servers) : LogSite(servers)
         );
         await KillServiceAsync();
         await Fixture.BackUpAsync();
-        await Fixture.RunAsync(0, "dr-service prune production --yes");
+        await Fixture.RunAsync(0, "dr-service prune production");
         await Fixture.RunAsync(0, RestoreAt(loaded).Replace(" run ", " plan ").Replace(" --yes", ""));
 
         Fixture.Programs.Reconfigure("every: 1s", "every: 1s, keep: 30s");
@@ -124,7 +124,7 @@ public sealed class LogStoreTests(SharedApiServer servers) : LogSite(servers)
         await SqlAsync(server, "INSERT INTO item VALUES (0)");
         await PauseAsync(30);
         var newest = await CatchUpAsync();
-        await Fixture.RunAsync(0, "dr-service prune production --yes");
+        await Fixture.RunAsync(0, "dr-service prune production");
         await KillServiceAsync();
 
         Assert.True(HeaderOf(Segments[0]).Number > count);
@@ -136,6 +136,38 @@ public sealed class LogStoreTests(SharedApiServer servers) : LogSite(servers)
     }
 
     [Fact]
+public async Task The_documented_script_restores_the_log_across_a_promotion_with_stock_tools()
+{
+await using var server = await StartFollowedAsync();
+await Fixture.BackUpAsync();
+await SqlAsync(server, Load);
+await CatchUpAsync();
+await server.RunAsync("touch /srv/data/pg/standby.signal");
+await server.DockerAsync("restart");
+await server.UntilAsync("psql -c 'SELECT pg_promote()'");
+await CatchUpAsync();
+await SqlAsync(server, "INSERT INTO item VALUES (0)");
+await CatchUpAsync();
+await KillServiceAsync();
+await server.KillAsync();
+var snapshot = (await Applications.SnapshotsAsync(Fixture))[0]!;
+var script = (await File.ReadAllTextAsync($"{Lab.Root}/docs/reference/postgresql.md", Cancellation)).Split("```sh")[^1].Split("```")[0];
+
+await Fixture.ShellAsync($"""
+    export RESTIC_PASSWORD=$(age -d -i identity.age $(find store -name 'password*' | head -n 1) | zstd -d)
+    rm -r data/pg; restic -r {Fixture.Stored} --no-cache restore {snapshot["snapshot"]}:{snapshot["snapshotPath"]} --target data
+    CHAIN={Path.GetDirectoryName(Segments[0])} IDENTITY=$PWD/identity.age LOG_END={snapshot["databases"]![0]!["member"]!["logEnd"]}
+    cd data/pg/pg_wal
+    {script}
+    touch ../recovery.signal; echo "restore_command = 'false'" >>../postgresql.conf
+    """);
+
+await server.DockerAsync("start");
+await server.UntilAsync("psql -c 'CREATE TABLE promoted ()'");
+Assert.Equal("10001", await SqlAsync(server, "SELECT count(*) FROM item"));
+}
+
+[Fact]
     public async Task With_older_files_the_plan_offers_the_moment_at_which_both_agreed()
     {
         await Fixture.AddAsync("files");

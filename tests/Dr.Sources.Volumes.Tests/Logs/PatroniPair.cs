@@ -20,7 +20,7 @@ internal sealed class PatroniPair(VolumeFixture fixture, Workload servers, Workl
         );
         string[] options =
         [
-            "--init",
+            
             $"--volume={fixture.PathOf("shared")}:/shared",
             $"--volume={EtcdVersion.V35.Folder}:/opt/etcd:ro",
             .. version == "15" ? [] : Applications.OtherPostgres(fixture, version),
