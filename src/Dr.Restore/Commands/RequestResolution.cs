@@ -1,5 +1,4 @@
 using Dr.Application.Configuration;
-using Dr.Application.Continuous;
 using Dr.Catalogs;
 using Dr.Errors;
 using Dr.History.Browsing;

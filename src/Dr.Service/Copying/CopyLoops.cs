@@ -1,6 +1,5 @@
 using System.Threading.Channels;
 using Dr.Application.Configuration;
-using Dr.Copies;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;

@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Dr.Json;
-using Dr.Pipelines;
 using Dr.Segments;
 
 namespace Dr.Sources.Volumes.Format;

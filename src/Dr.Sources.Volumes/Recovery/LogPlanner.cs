@@ -111,12 +111,13 @@ internal sealed class LogPlanner
             IsOptional = IsOptional,
         };
 
-        // A database that has not been followed since its backup is like any other volume.
+        // A database that has not been followed since its backup is like any other volume. A stopped one must not block the others.
         var isOver =
             newest == chains[^1]
             && (
                 first.Moment > newest.Until
-                || (_isRebuild && newest.Facts is { IsStopped: true } or { IsRemoved: true })
+                || newest.Indexed?.IsStopped == true
+                || (_isRebuild && newest.Facts.IsRemoved)
             );
         return IsExact && log.Shortfall is not null && !isOver
             ? throw NotCovered(newest, log, chains)

@@ -2,7 +2,6 @@ using Dr.Catalogs;
 using Dr.Findings;
 using Dr.Modules.Sources;
 using Dr.Proofs;
-using Dr.Recovery;
 using Dr.Retention;
 using Dr.Segments;
 using Dr.Sources.Volumes.Format;

@@ -25,6 +25,7 @@ public abstract class AnyMomentTests(SharedApiServer servers, string version) : 
         _random = new(seed);
         await AddClaimAsync("db-0");
         await AddClaimAsync("db-1");
+        await InstallOnNodeAsync(version);
         await using var pair = _pair = await PatroniPair.StartAsync(Fixture, version, seed);
         await pair.AwaitAsync();
         StartService();

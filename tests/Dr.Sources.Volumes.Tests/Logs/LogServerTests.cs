@@ -45,13 +45,43 @@ public sealed class LogServerTests(SharedApiServer servers) : LogSite(servers)
         await UntilAsync("its end is stored", () => End is { IsStopped: true });
 
         Assert.Null(End!.Gap);
+        await Fixture.RunAsync(3, RestoreAt(RestoreMoment.Text(Now)));
         Assert.Equal("5000", await QueryAtAsync(server, "now"));
+    }
+
+    [Fact]
+    public async Task A_backup_under_light_writes_is_continued_and_an_open_prepared_transaction_is_a_warning()
+    {
+        await using var server = await StartFollowedAsync();
+        await SqlAsync(server, "ALTER SYSTEM SET max_prepared_transactions = 2; CREATE TABLE tick (id int)");
+        await server.DockerAsync("restart");
+        await server.UntilAsync("pg_isready");
+        await server.SpawnAsync("echo 'INSERT INTO tick VALUES (1)' | pgbench -n -f - -R 50 -T 600");
+        await CatchUpAsync();
+        await SqlAsync(
+            server,
+            "INSERT INTO item SELECT generate_series(1, 200); BEGIN; DELETE FROM item; PREPARE TRANSACTION 'open'"
+        );
+        await SqlAsync(server, "SELECT pg_logical_emit_message(true, 'load', repeat('x', 12000000))");
+        var open = await CatchUpAsync();
+        await SqlAsync(server, "COMMIT PREPARED 'open'");
+        var committed = await CatchUpAsync();
+        await KillServiceAsync();
+
+        Assert.Contains(
+            "item (200 rows)",
+            (await Fixture.RunAsync(0, "dr-restore history")).Out,
+            StringComparison.Ordinal
+        );
+        Assert.Equal("open", await QueryAtAsync(server, open, "SELECT gid FROM pg_prepared_xacts", exitCode: 3));
+        Assert.Equal("0", await QueryAtAsync(server, committed));
     }
 
     [Fact]
     public async Task While_the_store_is_down_the_WAL_is_released_before_the_disk_is_full_and_the_gap_is_reported()
     {
         await using var disk = await LoopDisk.MountAsync(Fixture, "data", "200M");
+        await ShareMountAsync("data");
         await using var server = await StartFollowedAsync();
         var before = await CatchUpAsync();
         await Fixture.ShellAsync("mv store away; touch store");

@@ -60,7 +60,7 @@ public abstract class LogSite(SharedApiServer servers) : IAsyncLifetime
         JsonSerializer.Deserialize<SegmentHeader>(File.ReadLines(file).First(), DrJson.Line)!;
 
     private protected static Task UntilAsync(string what, Func<bool> condition) =>
-        Waiting.UntilAsync(what, TimeSpan.FromMinutes(2), _ => Task.FromResult(condition()), Cancellation);
+        Waiting.UntilAsync(what, TimeSpan.FromMinutes(4), _ => Task.FromResult(condition()), Cancellation);
 
     private protected static Task PauseAsync(double seconds) =>
         Task.Delay(TimeSpan.FromSeconds(seconds), TimeProvider.System, Cancellation);
@@ -89,6 +89,7 @@ public abstract class LogSite(SharedApiServer servers) : IAsyncLifetime
     private protected async Task<Workload> StartFollowedAsync(string version = "15", string? wal = null)
     {
         await AddClaimAsync("data");
+        await InstallOnNodeAsync(version);
         var server = await StartPostgresAsync(
             Fixture,
             wal is null ? ["data"] : ["data", wal],
@@ -100,6 +101,22 @@ public abstract class LogSite(SharedApiServer servers) : IAsyncLifetime
         await CatchUpAsync();
         return server;
     }
+
+    /// <summary>The containers mount their programs, so no backup stores them. The node has a mount namespace of its own.</summary>
+    private protected async Task InstallOnNodeAsync(string version)
+    {
+        if (version != "15")
+        {
+            await _node.ShellAsync(
+                $"sudo sh -ec 'mount -t tmpfs none /opt; mkdir -m 755 /opt/bitnami; cp -a {TestCache.Folder}/postgresql/{version} /opt/bitnami/postgresql'"
+            );
+        }
+    }
+
+    private protected async Task ShareMountAsync(string folder) =>
+        await _node.ShellAsync(
+            $"sudo mount {await Fixture.ShellAsync($"findmnt -no SOURCE {folder}")} {Fixture.PathOf(folder)}"
+        );
 
     private protected void StartService() =>
         _service = Process.Start(

@@ -91,7 +91,7 @@ public sealed class LogStoreTests(SharedApiServer servers) : LogSite(servers)
 
         var run = await Fixture.RunAsync(1, RestoreAt("now"));
 
-        Assert.Contains("its WAL has ended at", run.Error, StringComparison.Ordinal);
+        Assert.True(run.Error.Contains("its WAL has ended at", StringComparison.Ordinal), run.Error);
         Assert.Equal(digest, await Fixture.DigestAsync("data"));
     }
 
@@ -136,38 +136,46 @@ public sealed class LogStoreTests(SharedApiServer servers) : LogSite(servers)
     }
 
     [Fact]
-public async Task The_documented_script_restores_the_log_across_a_promotion_with_stock_tools()
-{
-await using var server = await StartFollowedAsync();
-await Fixture.BackUpAsync();
-await SqlAsync(server, Load);
-await CatchUpAsync();
-await server.RunAsync("touch /srv/data/pg/standby.signal");
-await server.DockerAsync("restart");
-await server.UntilAsync("psql -c 'SELECT pg_promote()'");
-await CatchUpAsync();
-await SqlAsync(server, "INSERT INTO item VALUES (0)");
-await CatchUpAsync();
-await KillServiceAsync();
-await server.KillAsync();
-var snapshot = (await Applications.SnapshotsAsync(Fixture))[0]!;
-var script = (await File.ReadAllTextAsync($"{Lab.Root}/docs/reference/postgresql.md", Cancellation)).Split("```sh")[^1].Split("```")[0];
+    public async Task The_documented_script_restores_the_log_across_a_promotion_with_stock_tools()
+    {
+        await using var server = await StartFollowedAsync();
+        await Fixture.BackUpAsync();
+        await SqlAsync(server, Load);
+        await CatchUpAsync();
+        await server.RunAsync("touch /srv/data/pg/standby.signal");
+        await server.DockerAsync("restart");
+        await server.UntilAsync("psql -c 'SELECT pg_promote()'");
+        await CatchUpAsync();
+        await SqlAsync(server, "INSERT INTO item VALUES (0)");
+        await CatchUpAsync();
+        await KillServiceAsync();
+        await server.KillAsync();
+        var snapshot = (await Applications.SnapshotsAsync(Fixture))[0]!;
+        var script = (await File.ReadAllTextAsync($"{Lab.Root}/docs/reference/postgresql.md", Cancellation))
+            .Split("```sh")[^1]
+            .Split("```")[0];
 
-await Fixture.ShellAsync($"""
-    export RESTIC_PASSWORD=$(age -d -i identity.age $(find store -name 'password*' | head -n 1) | zstd -d)
-    rm -r data/pg; restic -r {Fixture.Stored} --no-cache restore {snapshot["snapshot"]}:{snapshot["snapshotPath"]} --target data
-    CHAIN={Path.GetDirectoryName(Segments[0])} IDENTITY=$PWD/identity.age LOG_END={snapshot["databases"]![0]!["member"]!["logEnd"]}
-    cd data/pg/pg_wal
-    {script}
-    touch ../recovery.signal; echo "restore_command = 'false'" >>../postgresql.conf
-    """);
+        await Fixture.ShellAsync(
+            $"""
+            export RESTIC_PASSWORD=$(age -d -i identity.age $(find store -name 'password*' | head -n 1) | zstd -d)
+            rm -r data/pg; restic -r {Fixture.Stored} --no-cache restore {snapshot["snapshot"]}:{snapshot[
+                "snapshotPath"
+            ]} --target data
+            CHAIN={Path.GetDirectoryName(Segments[0])} IDENTITY=$PWD/identity.age LOG_END={snapshot["databases"]![0]![
+                "member"
+            ]!["logEnd"]}
+            cd data/pg/pg_wal
+            {script}
+            touch ../recovery.signal; echo "restore_command = 'false'" >>../postgresql.conf
+            """
+        );
 
-await server.DockerAsync("start");
-await server.UntilAsync("psql -c 'CREATE TABLE promoted ()'");
-Assert.Equal("10001", await SqlAsync(server, "SELECT count(*) FROM item"));
-}
+        await server.DockerAsync("start");
+        await server.UntilAsync("psql -c 'CREATE TABLE promoted ()'");
+        Assert.Equal("10001", await SqlAsync(server, "SELECT count(*) FROM item"));
+    }
 
-[Fact]
+    [Fact]
     public async Task With_older_files_the_plan_offers_the_moment_at_which_both_agreed()
     {
         await Fixture.AddAsync("files");

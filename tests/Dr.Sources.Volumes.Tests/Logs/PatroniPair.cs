@@ -1,4 +1,3 @@
-using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Volumes.Tests.Databases;
 using Dr.Testing.Servers;
 
@@ -20,7 +19,6 @@ internal sealed class PatroniPair(VolumeFixture fixture, Workload servers, Workl
         );
         string[] options =
         [
-            
             $"--volume={fixture.PathOf("shared")}:/shared",
             $"--volume={EtcdVersion.V35.Folder}:/opt/etcd:ro",
             .. version == "15" ? [] : Applications.OtherPostgres(fixture, version),

@@ -22,7 +22,7 @@ etcd: {host: '127.0.0.1:2379'}
 restapi: {listen: '127.0.0.2:800$1', connect_address: '127.0.0.2:800$1'}
 bootstrap:
   dcs: {ttl: 20, loop_wait: 1, retry_timeout: 9, maximum_lag_on_failover: 100000000}
-  initdb: [data-checksums, no-sync, wal-segsize: 1]
+  initdb: [data-checksums, no-sync, wal-segsize: '1']
 postgresql:
   listen: 127.0.0.2:543$1
   connect_address: 127.0.0.2:543$1

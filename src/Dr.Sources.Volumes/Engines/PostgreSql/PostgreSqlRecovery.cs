@@ -21,6 +21,11 @@ internal sealed class PostgreSqlRecovery : IServerRecovery
         printf '%s\n' '' '# Added by Dr, because this is a clone.' 'archive_mode = off' "restore_command = ''" >>postgresql.auto.conf
         """;
 
+    private static readonly ManualStep s_prepared = new(
+        "has prepared transactions that were open at that moment, and keep their locks",
+        "list them in pg_prepared_xacts, and end each with COMMIT PREPARED or ROLLBACK PREPARED"
+    );
+
     private static readonly string s_receive =
         $"entries='{Replicated}'\n" + EmbeddedScript.Read(typeof(PostgreSqlRecovery), "fill-replica.sh");
 
@@ -84,22 +89,14 @@ internal sealed class PostgreSqlRecovery : IServerRecovery
         var histories = await Task.WhenAll(
             database.All.Select(server => LaterHistory.ReadAsync(server, cancellationToken))
         );
-        var waiting = histories[0].Present == 0 ? "all" : histories[0].Waiting ?? "none";
-        var lowest = Timelines.Choose(database, histories);
-        var output = database.Log is { } log
-            ? await primary.FeedAsync(
-                new("pg_wal", ReceiveWal, ParametersOf(log.Replay), log.WriteAsync),
-                stop => primary.RunWithProgramsAsync(Promote, [$"{lowest}", "none", .. ParametersOf(log.Replay)], stop),
-                cancellationToken
-            )
-            : await primary.RunWithProgramsAsync(Promote, [$"{lowest}", waiting], cancellationToken);
+        var output = await ReplayAsync(database, histories, cancellationToken);
         if (output.Length == 0)
         {
             return new("needs no new timeline with wal_level minimal");
         }
 
         if (
-            output.Trim().Split(' ') is not [var number, var position]
+            output.Trim().Split(' ') is not [var number, var position, var prepared]
             || !long.TryParse(number, null, out var timeline)
         )
         {
@@ -122,7 +119,33 @@ internal sealed class PostgreSqlRecovery : IServerRecovery
         var replicas =
             database.Others.Count == 0 ? "" : $"; {HumanText.Count(database.Others.Count, "replica")} filled from it";
         var archive = primary.Plan.Member.Archives == true ? "; its own archive needs a new base backup" : "";
-        return new($"recovered to {position}, now on timeline {timeline}{replicas}{archive}") { Timeline = timeline };
+        return new($"recovered to {position}, now on timeline {timeline}{replicas}{archive}")
+        {
+            Timeline = timeline,
+            Steps = prepared == "0" ? [] : [s_prepared],
+        };
+    }
+
+    private static Task<string> ReplayAsync(
+        StagedDatabase database,
+        LaterHistory[] histories,
+        CancellationToken cancellationToken
+    )
+    {
+        var primary = database.First;
+        var lowest = $"{Timelines.Choose(database, histories)}";
+        if (database.Log is not { } log)
+        {
+            var waiting = histories[0].Present == 0 ? "all" : histories[0].Waiting ?? "none";
+            return primary.RunWithProgramsAsync(Promote, [lowest, waiting], cancellationToken);
+        }
+
+        var range = ParametersOf(log.Replay);
+        return primary.FeedAsync(
+            new("pg_wal", ReceiveWal, range, log.WriteAsync),
+            stop => primary.RunWithProgramsAsync(Promote, [lowest, "none", .. range], stop),
+            cancellationToken
+        );
     }
 
     private static HashSet<string> TablespacesOf(StagedServer server) =>

@@ -3,7 +3,7 @@
 # $1: the lowest number that the new timeline may have
 # $2: the oldest segment that the source has never archived, `none`, or `all` if that is unknown
 # $3, $4: if receive-wal.sh adds WAL meanwhile, its first two parameters
-# Prints the timeline, and the position at which it begins.
+# Prints the timeline, the position at which it begins, and the number of prepared transactions.
 timeline=$1 waiting=$2 end=${3:-} forks=${4:-}
 read -r major <PG_VERSION || exit 1
 umask 077
@@ -168,4 +168,6 @@ write_history "$timeline" "$position"
 rm -f backup_label.old
 rename_forks _dr _init
 mark_archived
-echo "$timeline $position"
+set -- pg_twophase/*
+[ -e "$1" ] || shift
+echo "$timeline $position $#"

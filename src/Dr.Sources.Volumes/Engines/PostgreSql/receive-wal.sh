@@ -35,7 +35,8 @@ while [ "$position" -lt "$end" ]; do
   done
   name=$(name_of)
   [ "$offset" = 0 ] || [ "$name" = "$earlier" ] || cp "$earlier" "$name"
-  dd of="$name" bs=256K iflag=fullblock,count_bytes oflag=seek_bytes seek="$offset" count="$count" status=none
+  truncate -s "$offset" "$name"
+  dd bs=256K iflag=fullblock,count_bytes count="$count" status=none >>"$name"
   if [ "$(stat -c %s "$name")" != $((offset + count)) ]; then
     echo "the WAL has ended in $name" >&2
     exit 1

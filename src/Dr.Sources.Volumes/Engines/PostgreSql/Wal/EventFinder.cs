@@ -57,7 +57,7 @@ internal sealed class EventFinder(TableCatalog catalog)
     {
         var (uses, removed) = _open.End(record);
         var found = new List<Candidate>();
-        var classes = Count(uses, found);
+        var classes = Count(uses, record.End, found);
         foreach (var file in removed)
         {
             if (catalog[file.Database].Files.Remove(file.Number, out var table))
@@ -125,7 +125,7 @@ internal sealed class EventFinder(TableCatalog catalog)
         rows >= ManyRows || (rows >= fewest && 2 * rows >= table.Rows);
 
     /// <returns>The changes of <c>pg_class</c>; null if none is known.</returns>
-    private FileUse? Count(List<FileUse> uses, List<Candidate> found)
+    private FileUse? Count(List<FileUse> uses, long position, List<Candidate> found)
     {
         FileUse? classes = null;
         foreach (var use in uses)
@@ -138,7 +138,7 @@ internal sealed class EventFinder(TableCatalog catalog)
             }
 
             var table = database.TableOf(use.File.Number);
-            table.Rows += use.Inserted;
+            table.Rows += position > table.CountedUntil ? use.Inserted : use.Deleted;
             table.IsCopied |= use.IsCopied;
             if (IsLarge(use.Deleted, FewestDeleted, table))
             {

@@ -21,7 +21,8 @@ internal sealed class TableCatalog(string cacheFile, TimeProvider clock)
     private const string TablesQuery = """
         SELECT pg_relation_filenode(c.oid), c.oid, coalesce(nullif(pg_stat_get_live_tuples(c.oid), 0), greatest(reltuples, 0)::int8),
           CASE WHEN relkind = 'r' AND relpersistence = 'p' AND c.oid >= 16384
-            THEN encode(textsend(format('%I.%I', nspname, relname)), 'hex') END
+            THEN encode(textsend(format('%I.%I', nspname, relname)), 'hex') END,
+          pg_current_wal_insert_lsn() - '0/0'
         FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
         WHERE relkind IN ('r', 'm', 't') AND relpersistence <> 't'
         """;
@@ -97,12 +98,17 @@ internal sealed class TableCatalog(string cacheFile, TimeProvider clock)
         database.Present = output.Length == 0 ? null : [];
         foreach (var line in output.Split('\n'))
         {
-            if (line.Split('|') is [[_, ..] file, var id, var rows, var name])
+            if (line.Split('|') is [[_, ..] file, var id, var rows, var name, var position])
             {
                 var table = database.TableOf(uint.Parse(file, null));
 
                 // The WAL counts the rows of a new table exactly, and the server's statistics lag.
-                table.Rows = wasRead && !table.IsCopied ? table.Rows : long.Parse(rows, null);
+                if (!wasRead || table.IsCopied)
+                {
+                    table.Rows = Math.Max(long.Parse(rows, null), table.Name is null ? table.Rows : 0);
+                    table.CountedUntil = table.Rows == 0 ? 0 : long.Parse(position, null);
+                }
+
                 table.IsCopied = false;
                 table.Id = uint.Parse(id, null);
                 table.Name = Text(name);
@@ -197,6 +203,10 @@ internal sealed class KnownTable
 
     /// <summary>An estimate.</summary>
     public long Rows { get; set; }
+
+    /// <summary>The estimate already has the commits up to this position.</summary>
+    [JsonIgnore]
+    public long CountedUntil { get; set; }
 
     /// <inheritdoc cref="FileUse.IsCopied"/>
     [JsonIgnore]

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using static System.Buffers.Binary.BinaryPrimitives;
 
 namespace Dr.Sources.Volumes.Engines.PostgreSql.Wal;
@@ -136,6 +137,7 @@ internal enum WalKind
 }
 
 /// <param name="Database">0 for a table that all databases share.</param>
+[StructLayout(LayoutKind.Auto)]
 internal readonly record struct RelationFile(uint Database, uint Number)
 {
     public const int Size = 12;
