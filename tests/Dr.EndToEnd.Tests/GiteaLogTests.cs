@@ -37,7 +37,8 @@ public sealed class GiteaLogTests : IAsyncDisposable
     private async Task DropTableAsync()
     {
         await Gitea.AwaitFollowedAsync();
-        await Gitea.AddAsync("kept");
+        await _site.KubectlAsync("-n", "gitea", "create", "configmap", "notes");
+await Gitea.AddAsync("kept");
         var files = await Gitea.ListAsync();
         var issues = await Gitea.ReportUntilAsync("table", () => Gitea.QueryAsync("DROP TABLE issue"));
 
@@ -50,7 +51,10 @@ public sealed class GiteaLogTests : IAsyncDisposable
             (await RunAsync(0, "dr-restore history namespace/gitea")).Output,
             StringComparison.Ordinal
         );
-        await RunAsync(0, $"dr-restore rollback pvc/gitea/postgres --before-deletion {Target}");
+        await RunAsync(0, $"dr-restore rollback namespace/gitea --before-deletion --dry-run {Target}");
+await _site.KubectlAsync("-n", "gitea", "delete", "configmap", "notes");
+(await RunAsync(2, $"dr-restore rollback namespace/gitea --before-deletion {Target}")).AssertError(2, "notes");
+await RunAsync(0, $"dr-restore rollback pvc/gitea/postgres --before-deletion {Target}");
 
         await AssertHasAsync(issues, TimeSpan.MinValue);
         Assert.Equal(files, await Gitea.ListAsync());

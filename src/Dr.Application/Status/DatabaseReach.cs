@@ -84,7 +84,7 @@ public sealed record DatabaseReach(SegmentHeader? Index, IReadOnlyList<Finding> 
                 let last = run.Last
                 where last?.CoveredFrom is not null
                 let until = end?.Chain == last.Chain && end.Number == last.Number ? end.Until : last.Until
-                let start = run.First!.Number == 1
+                let start = run.First!.Number == 1 && points.Any(point => point.Time <= last.CoveredFrom)
                     ? last.CoveredFrom
                     : points.Where(point => point.Time >= run.First.Since).Min(point => (DateTimeOffset?)point.Time)
                 where start <= until
@@ -98,7 +98,7 @@ public sealed record DatabaseReach(SegmentHeader? Index, IReadOnlyList<Finding> 
             );
         }
 
-        return windows;
+        return [.. windows.OrderBy(window => window.Source, StringComparer.Ordinal).ThenBy(window => window.From)];
     }
 
     /// <summary>The gaps and lags, for a reader that does not follow the databases itself.</summary>

@@ -66,8 +66,8 @@ public sealed record StreamEnd(string Subject, DateTimeOffset Until)
                 Severity.Warning,
                 Codes.Continuous.Gap,
                 Subject,
-                $"{Subject} cannot be restored to moments between {RestoreMoment.Text(gap.Since)} and its next backup: {gap.Reason}",
-                "Dr takes that backup by itself; `dr-restore list` shows what is covered"
+                $"{Subject} cannot be restored to moments between {RestoreMoment.Text(gap.Since)} and {(CoveredFrom > gap.Since ? RestoreMoment.Text(CoveredFrom.Value) : "its next backup")}: {gap.Reason}",
+"Dr takes a backup after each gap; `dr-restore list` shows what is covered"
             );
         }
 

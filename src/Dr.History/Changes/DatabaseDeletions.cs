@@ -54,7 +54,7 @@ public sealed class DatabaseDeletions(IReadOnlyList<DatabaseEvents> databases, b
         if (
             isCurrent
             && ofObjects is null
-            && _candidates.FindAll(candidate => !candidate.PrecedesGap) is [.. var others, var last]
+            && _candidates is [.. var others, { PrecedesGap: false } last]
             && others.TrueForAll(other => last.Rows >= Factor * Math.Max(1, other.Rows) && last.Kind >= other.Kind)
         )
         {

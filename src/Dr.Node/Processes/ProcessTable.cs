@@ -163,7 +163,8 @@ internal static class ProcessTable
             // The second field is the name in parentheses, which may hold any character. The parent is field 4, and the start field 22.
             var stat = File.ReadAllText($"/proc/{id}/stat");
             var fromThird = stat[(stat.LastIndexOf(')') + 2)..].Split(' ');
-            return (int.Parse(fromThird[1]), long.Parse(fromThird[19]));
+            var isZombie = fromThird[0] == "Z";
+return isZombie ? null : (int.Parse(fromThird[1]), long.Parse(fromThird[19]));
         }
         catch (IOException)
         {

@@ -187,7 +187,7 @@ internal sealed class RequestResolution(
 
             var isCurrent = _state.IsCurrent(RestoreParts.Etcd);
             _deletions =
-                objects is null || request.Rollback is not null
+                objects is null || request is { Rollback.Claim: not null } or { Rollback: not null, State.BeforeDeletion: false }
                     ? []
                     : await objects.FindDeletionsAsync(isCurrent, _state.Since, cancellationToken);
         }
@@ -215,18 +215,22 @@ internal sealed class RequestResolution(
             ? [new(RestoreParts.Volumes, $"{rollback.Namespace}/{claim}")]
             : request.Items;
         var deletions = await DatabaseDeletions.ReadAsync(history!, items, now, cancellationToken);
-        if (deletions.Newest is null || deletions.Newest < ofObjects?.Time)
+        var isOfObjects = deletions.Newest is null || deletions.Newest < ofObjects?.Time;
+        if (isOfObjects && request.Rollback is null)
         {
-            return request.Rollback is null
-                ? null
-                : throw new DrException(
-                    ErrorCode.Usage,
-                    $"no database of {request.Rollback} has a stored drop, truncation, or large delete or update in the last day",
-                    $"choose a moment with `dr-restore history namespace/{request.Rollback.Namespace}`, and use --at; the logs need continuous.databases in dr.yaml"
-                );
+            return null;
         }
 
-        var entry = deletions.Choose(ofObjects);
+        if (deletions.Newest is null && ofObjects is null)
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                $"no database of {request.Rollback} has a stored drop, truncation, or large delete or update in the last day",
+                $"choose a moment with `dr-restore history namespace/{request.Rollback!.Namespace}`, and use --at; the logs need continuous.databases in dr.yaml"
+            );
+        }
+
+        var entry = deletions.Choose(isOfObjects || request.Rollback is null ? ofObjects : null);
         var what = $"{DatabaseChanges.Describe(entry.Changes)} at {RestoreMoment.Text(entry.Time)}";
         if (!writesFiles)
         {

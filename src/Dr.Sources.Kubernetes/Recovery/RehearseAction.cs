@@ -22,6 +22,8 @@ internal sealed class RehearseAction(TargetCluster target) : IStepAction
 
     public string Name => ObjectsSteps.Rehearse;
 
+    public bool IsPreparation => true;
+
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var mode = target.Inventory.Rehearse;

@@ -60,8 +60,12 @@ internal sealed class LogFollower
     public static string ProblemOf(Exception exception) => exception.Message.Split('\n')[0];
 
     /// <returns>False if it follows another server.</returns>
-    public bool TryOffer(DatabaseServer server) =>
-        (Interlocked.CompareExchange(ref _server, server, null) ?? server).Key == server.Key;
+    public bool TryOffer(DatabaseServer server)
+    {
+        var isTaken = (Interlocked.CompareExchange(ref _server, server, null) ?? server).Key == server.Key;
+        _log.OtherPrimaryAt = isTaken ? _log.OtherPrimaryAt : _context.Clock.GetUtcNow();
+        return isTaken;
+    }
 
     /// <summary>Its entry for the index.</summary>
     /// <param name="cluster">Null if it is unknown.</param>

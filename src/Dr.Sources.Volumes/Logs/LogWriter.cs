@@ -26,6 +26,9 @@ internal sealed class LogWriter(StreamEnd indexed, LogUploads uploads, SourceCon
 
     public string Subject { get; set; } = indexed.Subject;
 
+    /// <summary>When a primary of the same database was last found beside the one that is read.</summary>
+    public DateTimeOffset OtherPrimaryAt { get; set; }
+
     /// <summary>False until a chain has begun, and after it has ended.</summary>
     public bool HasChain => _open is not null;
 

@@ -50,6 +50,23 @@ public sealed class LogServerTests(SharedApiServer servers) : LogSite(servers)
     }
 
     [Fact]
+    public async Task A_failover_is_followed_while_the_shutdown_of_the_old_primary_hangs()
+    {
+        await AddClaimAsync("db-0");
+        await AddClaimAsync("db-1");
+        await using var pair = await PatroniPair.StartAsync(Fixture, "15", 1);
+        await pair.AwaitAsync();
+        StartService();
+        await CatchUpAsync();
+
+        await pair.HangAsync();
+        await PauseAsync(2);
+        await CatchUpAsync();
+
+        Assert.Null(End!.Gap);
+    }
+
+    [Fact]
     public async Task A_backup_under_light_writes_is_continued_and_an_open_prepared_transaction_is_a_warning()
     {
         await using var server = await StartFollowedAsync();

@@ -107,10 +107,13 @@ public abstract class LogSite(SharedApiServer servers) : IAsyncLifetime
     {
         if (version != "15")
         {
+            // Their path is compiled in.
+            const string Target = "/opt/bitnami/postgresql";
+            var cached = $"{TestCache.Folder}/postgresql/{version}";
             await _node.ShellAsync(
-                $"sudo sh -ec 'mount -t tmpfs none /opt; mkdir -m 755 /opt/bitnami; cp -a {TestCache.Folder}/postgresql/{version} /opt/bitnami/postgresql'"
+                $"sudo sh -ec 'mount -t tmpfs none /opt; mkdir -m 755 /opt/bitnami; cp -a {cached} {Target}; sed -i s,{cached},{Target.PadLeft(cached.Length, '/')},g {Target}/bin/postgres'"
             );
-        }
+}
     }
 
     private protected async Task ShareMountAsync(string folder) =>

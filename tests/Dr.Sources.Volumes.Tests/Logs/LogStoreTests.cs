@@ -91,7 +91,7 @@ public sealed class LogStoreTests(SharedApiServer servers) : LogSite(servers)
 
         var run = await Fixture.RunAsync(1, RestoreAt("now"));
 
-        Assert.True(run.Error.Contains("its WAL has ended at", StringComparison.Ordinal), run.Error);
+        Assert.True(run.Error.Contains("WAL has ended", StringComparison.Ordinal), run.Error);
         Assert.Equal(digest, await Fixture.DigestAsync("data"));
     }
 

@@ -133,7 +133,7 @@ public sealed class PureLogTests : IDisposable
     [InlineData("10:500", true, 10)]
     [InlineData("10:500 11:3", true, 10)]
     [InlineData("10:100 20:1000", true, 20)]
-    [InlineData("-10:9000 20:100", true, 20)]
+    [InlineData("-10:9000 20:100", true, null)]
     [InlineData("10:100 20:999", true, null)]
     [InlineData("10:9000 20:100", true, null)]
     [InlineData("-10:500", true, null)]

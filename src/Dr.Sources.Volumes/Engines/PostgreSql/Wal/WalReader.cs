@@ -15,6 +15,7 @@ internal sealed class WalReader
     private const int FirstPolls = 4;
 
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_longShutdown = TimeSpan.FromSeconds(5);
 
     private readonly WalSession _session;
     private readonly LogWriter _log;
@@ -110,6 +111,11 @@ internal sealed class WalReader
                 ConfirmEnd();
                 return;
             }
+else if (progress == Progress.AtEnd && _log.OtherPrimaryAt > _log.Open.Until + s_longShutdown)
+{
+    // A shutdown can wait for ever, such as for an archive, while a replica takes over.
+    return;
+}
 
             await StoreAsync(cancellationToken);
             if (progress != Progress.Behind || _log.Open.IsFull)
