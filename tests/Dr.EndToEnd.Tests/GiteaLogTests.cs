@@ -38,7 +38,7 @@ public sealed class GiteaLogTests : IAsyncDisposable
     {
         await Gitea.AwaitFollowedAsync();
         await _site.KubectlAsync("-n", "gitea", "create", "configmap", "notes");
-await Gitea.AddAsync("kept");
+        await Gitea.AddAsync("kept");
         var files = await Gitea.ListAsync();
         var issues = await Gitea.ReportUntilAsync("table", () => Gitea.QueryAsync("DROP TABLE issue"));
 
@@ -52,9 +52,9 @@ await Gitea.AddAsync("kept");
             StringComparison.Ordinal
         );
         await RunAsync(0, $"dr-restore rollback namespace/gitea --before-deletion --dry-run {Target}");
-await _site.KubectlAsync("-n", "gitea", "delete", "configmap", "notes");
-(await RunAsync(2, $"dr-restore rollback namespace/gitea --before-deletion {Target}")).AssertError(2, "notes");
-await RunAsync(0, $"dr-restore rollback pvc/gitea/postgres --before-deletion {Target}");
+        await _site.KubectlAsync("-n", "gitea", "delete", "configmap", "notes");
+        (await RunAsync(2, $"dr-restore rollback namespace/gitea --before-deletion {Target}")).AssertError(2, "notes");
+        await RunAsync(0, $"dr-restore rollback pvc/gitea/postgres --before-deletion {Target}");
 
         await AssertHasAsync(issues, TimeSpan.MinValue);
         Assert.Equal(files, await Gitea.ListAsync());

@@ -67,7 +67,7 @@ public sealed record StreamEnd(string Subject, DateTimeOffset Until)
                 Codes.Continuous.Gap,
                 Subject,
                 $"{Subject} cannot be restored to moments between {RestoreMoment.Text(gap.Since)} and {(CoveredFrom > gap.Since ? RestoreMoment.Text(CoveredFrom.Value) : "its next backup")}: {gap.Reason}",
-"Dr takes a backup after each gap; `dr-restore list` shows what is covered"
+                "Dr takes a backup after each gap; `dr-restore list` shows what is covered"
             );
         }
 

@@ -164,7 +164,7 @@ internal static class ProcessTable
             var stat = File.ReadAllText($"/proc/{id}/stat");
             var fromThird = stat[(stat.LastIndexOf(')') + 2)..].Split(' ');
             var isZombie = fromThird[0] == "Z";
-return isZombie ? null : (int.Parse(fromThird[1]), long.Parse(fromThird[19]));
+            return isZombie ? null : (int.Parse(fromThird[1]), long.Parse(fromThird[19]));
         }
         catch (IOException)
         {

@@ -25,7 +25,7 @@ internal sealed class WalDirectory(OpenDirectory directory, long timeline, long 
 
     public FileSystemStatus Disk => FileSystemStatus.Of(directory.Handle);
 
-    /// <summary>Opens the segments that the server has begun, and closes those that Dr has read.</summary>
+    /// <summary>Opens the segments that the server has started, and closes those that Dr has read.</summary>
     public void Update(WalProgress progress)
     {
         Newest = Math.Max(Newest, SegmentOf(progress.Flushed - 1));

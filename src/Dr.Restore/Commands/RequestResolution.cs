@@ -187,7 +187,8 @@ internal sealed class RequestResolution(
 
             var isCurrent = _state.IsCurrent(RestoreParts.Etcd);
             _deletions =
-                objects is null || request is { Rollback.Claim: not null } or { Rollback: not null, State.BeforeDeletion: false }
+                objects is null
+                || request is { Rollback.Claim: not null } or { Rollback: not null, State.BeforeDeletion: false }
                     ? []
                     : await objects.FindDeletionsAsync(isCurrent, _state.Since, cancellationToken);
         }

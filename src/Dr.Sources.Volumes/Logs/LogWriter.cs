@@ -29,7 +29,7 @@ internal sealed class LogWriter(StreamEnd indexed, LogUploads uploads, SourceCon
     /// <summary>When a primary of the same database was last found beside the one that is read.</summary>
     public DateTimeOffset OtherPrimaryAt { get; set; }
 
-    /// <summary>False until a chain has begun, and after it has ended.</summary>
+    /// <summary>False until a chain has started, and after it has ended.</summary>
     public bool HasChain => _open is not null;
 
     /// <summary>Is replaced whenever a segment is stored.</summary>

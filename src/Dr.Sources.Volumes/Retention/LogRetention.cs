@@ -83,7 +83,9 @@ internal sealed class LogRetention(SourceStorage storage)
         }
 
         // A restore takes its keys and objects from a point before its moment.
-        var earlier = listing.Points.FirstOrDefault(entry => first.Number == 1 && entry.State != PointState.Suspect && entry.Point.CompletedAt <= chain.Last.CoveredFrom);
+        var earlier = listing.Points.FirstOrDefault(entry =>
+            first.Number == 1 && entry.State != PointState.Suspect && entry.Point.CompletedAt <= chain.Last.CoveredFrom
+        );
         return new(new(chain.Segments, (earlier?.Point ?? bases.LastOrDefault().Point)?.Id, 0), chain);
     }
 }

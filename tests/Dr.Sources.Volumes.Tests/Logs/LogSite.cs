@@ -113,7 +113,7 @@ public abstract class LogSite(SharedApiServer servers) : IAsyncLifetime
             await _node.ShellAsync(
                 $"sudo sh -ec 'mount -t tmpfs none /opt; mkdir -m 755 /opt/bitnami; cp -a {cached} {Target}; sed -i s,{cached},{Target.PadLeft(cached.Length, '/')},g {Target}/bin/postgres'"
             );
-}
+        }
     }
 
     private protected async Task ShareMountAsync(string folder) =>

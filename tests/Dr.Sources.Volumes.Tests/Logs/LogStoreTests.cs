@@ -151,6 +151,8 @@ public sealed class LogStoreTests(SharedApiServer servers) : LogSite(servers)
         await KillServiceAsync();
         await server.KillAsync();
         var snapshot = (await Applications.SnapshotsAsync(Fixture))[0]!;
+        var files = $"{snapshot["snapshot"]}:{snapshot["snapshotPath"]}";
+        var end = snapshot["databases"]![0]!["member"]!["logEnd"];
         var script = (await File.ReadAllTextAsync($"{Lab.Root}/docs/reference/postgresql.md", Cancellation))
             .Split("```sh")[^1]
             .Split("```")[0];
@@ -158,12 +160,8 @@ public sealed class LogStoreTests(SharedApiServer servers) : LogSite(servers)
         await Fixture.ShellAsync(
             $"""
             export RESTIC_PASSWORD=$(age -d -i identity.age $(find store -name 'password*' | head -n 1) | zstd -d)
-            rm -r data/pg; restic -r {Fixture.Stored} --no-cache restore {snapshot["snapshot"]}:{snapshot[
-                "snapshotPath"
-            ]} --target data
-            CHAIN={Path.GetDirectoryName(Segments[0])} IDENTITY=$PWD/identity.age LOG_END={snapshot["databases"]![0]![
-                "member"
-            ]!["logEnd"]}
+            rm -r data/pg; restic -r {Fixture.Stored} --no-cache restore {files} --target data
+            CHAIN={Path.GetDirectoryName(Segments[0])} IDENTITY=$PWD/identity.age LOG_END={end}
             cd data/pg/pg_wal
             {script}
             touch ../recovery.signal; echo "restore_command = 'false'" >>../postgresql.conf

@@ -71,8 +71,12 @@ internal sealed class PatroniPair(VolumeFixture fixture, Workload servers, Workl
     public async Task HangAsync()
     {
         var primary = await PrimaryAsync();
-        var stuck = await servers.RunAsync($"{OnPrimary} \"SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'\"");
-        await servers.RunAsync($"kill -STOP $(cat /tmp/run/{primary}.pid) {stuck}; kill -INT $(head -n 1 /srv/db-{primary}/pg/postmaster.pid)");
+        var stuck = await servers.RunAsync(
+            $"{OnPrimary} \"SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'\""
+        );
+        await servers.RunAsync(
+            $"kill -STOP $(cat /tmp/run/{primary}.pid) {stuck}; kill -INT $(head -n 1 /srv/db-{primary}/pg/postmaster.pid)"
+        );
         await servers.RunAsync("ETCDCTL_API=2 /opt/etcd/etcdctl rm /service/pair/leader");
         await servers.UntilAsync(IsPrimary(1 - primary));
     }

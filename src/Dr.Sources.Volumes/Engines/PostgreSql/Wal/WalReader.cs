@@ -111,11 +111,11 @@ internal sealed class WalReader
                 ConfirmEnd();
                 return;
             }
-else if (progress == Progress.AtEnd && _log.OtherPrimaryAt > _log.Open.Until + s_longShutdown)
-{
-    // A shutdown can wait for ever, such as for an archive, while a replica takes over.
-    return;
-}
+            else if (progress == Progress.AtEnd && _log.OtherPrimaryAt > _log.Open.Until + s_longShutdown)
+            {
+                // A shutdown can wait for ever, such as for an archive, while a replica takes over.
+                return;
+            }
 
             await StoreAsync(cancellationToken);
             if (progress != Progress.Behind || _log.Open.IsFull)

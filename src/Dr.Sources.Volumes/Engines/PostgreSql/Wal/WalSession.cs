@@ -81,7 +81,7 @@ internal sealed class WalSession(WalServer server, TimeProvider clock) : IAsyncD
         }
     }
 
-    /// <param name="read">The end of what Dr has read; null if it has not begun.</param>
+    /// <param name="read">The end of what Dr has read; null if it has not started.</param>
     /// <returns>Null if the connection has ended.</returns>
     public async Task<WalPoll?> PollAsync(long? read, CancellationToken cancellationToken)
     {
