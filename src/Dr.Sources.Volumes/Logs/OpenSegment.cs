@@ -9,6 +9,9 @@ namespace Dr.Sources.Volumes.Logs;
 /// <summary>The next segment of a database's log, while it is filled. It has one range of bytes on one timeline.</summary>
 internal sealed class OpenSegment : IDisposable
 {
+    // A long series of commits that are kept apart must not run ahead of the clock.
+    private const int MaxDelayMilliseconds = 10;
+
     private const long FullSize = 16 << 20;
     private const int MaxInMemory = 32 << 10;
 
@@ -78,7 +81,7 @@ internal sealed class OpenSegment : IDisposable
     {
         var own = Math.Max(time.AddTicks(-1).ToUnixTimeMilliseconds(), Until.ToUnixTimeMilliseconds()) + 1;
         var last = Facts.LastCommit?.Time.ToUnixTimeMilliseconds() ?? 0;
-        var millisecond = isApart && own == last ? own + 1 : Math.Max(own, last);
+        var millisecond = Math.Max(own, isApart && last - own < MaxDelayMilliseconds ? last + 1 : last);
         if (millisecond == last && _notes.Ends.Count > 0)
         {
             _notes.Ends[^1] = Position;

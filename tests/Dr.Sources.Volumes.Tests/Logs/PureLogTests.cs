@@ -126,6 +126,8 @@ public sealed class PureLogTests : IDisposable
 
         Assert.Equal(first, _open.AddCommit(At(1).AddMicroseconds(200), isApart: false));
         Assert.Equal(first, DatabaseChanges.Before(_open.AddCommit(At(1).AddMicroseconds(300), isApart: true)));
+        var later = Enumerable.Range(0, 50).Select(_ => _open.AddCommit(At(1), isApart: true)).ToList();
+        Assert.Equal((first.AddMilliseconds(2), At(1).AddMilliseconds(10)), (later[0], later[^1]));
     }
 
     /// <param name="deletions">Each as <c>SECOND:ROWS</c>. The last gap is at 0.</param>
