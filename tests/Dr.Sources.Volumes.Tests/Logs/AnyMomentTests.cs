@@ -50,7 +50,8 @@ public abstract class AnyMomentTests(SharedApiServer servers, string version) : 
         _random.Shuffle(days);
         foreach (var day in days)
         {
-            await PauseAsync(8 + (8 * _random.NextDouble()));
+            // Each restore leaves a gap until its next backup ends, which must stay a small part of the time.
+            await PauseAsync(20 + (20 * _random.NextDouble()));
             Report($"{RestoreMoment.Text(Now)} {day.Method.Name}");
             await day();
             await pair.AwaitAsync();

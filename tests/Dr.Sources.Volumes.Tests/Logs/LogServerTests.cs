@@ -67,6 +67,24 @@ public sealed class LogServerTests(SharedApiServer servers) : LogSite(servers)
     }
 
     [Fact]
+    public async Task A_database_is_covered_again_when_its_deleted_claim_returns()
+    {
+        await using var server = await StartFollowedAsync();
+        var moment = await CatchUpAsync();
+        await server.DockerAsync("stop");
+        await Fixture.RunAsync(0, RestoreAt(moment));
+        await Fixture.DeleteAsync("pvc/data");
+        await Fixture.DeleteAsync($"pv/{Fixture.Space}-data");
+        await UntilAsync("it is no longer followed", () => End is null);
+
+        await AddClaimAsync("data");
+        await server.DockerAsync("start");
+        await server.UntilAsync($"{Psql} 'INSERT INTO item VALUES (1)'");
+
+        Assert.Equal("1", await QueryAtAsync(server, await CatchUpAsync()));
+    }
+
+    [Fact]
     public async Task A_backup_under_light_writes_is_continued_and_an_open_prepared_transaction_is_a_warning()
     {
         await using var server = await StartFollowedAsync();
