@@ -123,7 +123,7 @@ internal sealed class WalContinuity(WalServer server, WalSession session, Change
             }
         }
 
-        // The node closes the files when the server ends, and that is no gap.
+        // The node closes the files when the server ends, and that is not a gap.
         return await session.QueryAsync("SELECT 1", cancellationToken) is null ? throw session.Lost() : records;
     }
 }
