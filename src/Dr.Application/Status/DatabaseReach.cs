@@ -102,7 +102,7 @@ public sealed record DatabaseReach(SegmentHeader? Index, IReadOnlyList<Finding> 
     }
 
     /// <summary>The gaps and lags, for a reader that does not follow the databases itself.</summary>
-    /// <param name="expectedSince">From when the lag counts if there is no index.</param>
+    /// <param name="expectedSince">From when the lag counts without an index.</param>
     public IEnumerable<Finding> FindingsAt(DateTimeOffset now, ContinuousOptions options, DateTimeOffset expectedSince)
     {
         var until = Index?.Until ?? expectedSince;
