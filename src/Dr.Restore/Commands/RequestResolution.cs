@@ -207,7 +207,7 @@ internal sealed class RequestResolution(
         await SearchAsync(request, objects, cancellationToken);
         var ofObjects = _deletions.Values.OfType<HistoryChange>().MaxBy(change => change.Time);
         var writesFiles = request is { WithFiles: true, Options: { Overwrite: true } or { As: not null } };
-        if (!writesFiles && (ofObjects is not null || objects is null))
+        if (request.Rollback is null && !writesFiles && (ofObjects is not null || objects is null))
         {
             return null;
         }
