@@ -8,31 +8,12 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 ROUNDS="${1:-3}"
 [[ "$ROUNDS" =~ ^[1-9][0-9]*$ ]] || fail "'$ROUNDS' is not a number of rounds" "use: bench/rollback.sh [ROUNDS]"
-is_root || fail "this benchmark starts the kubeadm lab" "run it as root"
-[ -n "${DR_PROGRAMS:-}" ] || "$DR_ROOT/eng/release.sh"
-PROGRAMS="$(realpath "${DR_PROGRAMS:-$DR_ROOT/artifacts/release/dr}")"
-WORK="$DR_ROOT/bench/work/rollback" RESULTS="$DR_ROOT/bench/work/results/rollback"
-LAB="$DR_ROOT/deploy/lab/kubeadm/lab" CHART="$DR_ROOT/deploy/lab/kubeadm/gitea/chart"
+# shellcheck source=bench/gitea-lab.sh
+source "$DR_ROOT/bench/gitea-lab.sh" rollback
 # Four rows fill a page of 8 KiB, so the table has 1 GiB.
 ROWS=524288
-export DR_LAB=dr-bench-rollback
-export XDG_STATE_HOME="$WORK/state" XDG_RUNTIME_DIR="/var/lib/$DR_LAB/ssh" AWS_EC2_METADATA_DISABLED=true
-PATH="$DR_CACHE/etcd/3.5.16:$DR_CACHE/kubernetes/1.34.3/bin:$DR_CACHE/restic/bin:$PATH"
 
-dr() { "$LAB" exec "$PROGRAMS/dr-$1" "${@:2}" >>"$RESULTS/dr.log" 2>&1 || fail "dr-$* failed" "read $RESULTS/dr.log"; }
-helm() { "$LAB" exec "$DR_ROOT/eng/conda-tool.sh" helm --kubeconfig "$WORK/admin.conf" -n gitea "$@" --wait >&2; }
-kubectl() { "$LAB" kubectl -n gitea "$@"; }
 sql() { kubectl exec postgres-0 -c postgres -- psql -U gitea -qAt -c "$1"; }
-
-install_gitea() {
-  "$LAB" cluster 1
-  "$LAB" up 2
-  "$LAB" join 2
-  "$LAB" load-image gitea 1
-  "$LAB" load-image postgres 2
-  (umask 077 && "$LAB" ssh 1 cat /etc/kubernetes/admin.conf >admin.conf)
-  helm install gitea "$CHART" --create-namespace
-}
 
 add_data() {
   "$LAB" ssh 1 'mkdir /srv/gitea/gitea/bulk && head -c 1G /dev/urandom | split -b 256K -a 3 - /srv/gitea/gitea/bulk/'
@@ -40,15 +21,6 @@ add_data() {
     FROM generate_series(1, $ROWS) id"
   sql 'VACUUM FREEZE bulk'
   sql CHECKPOINT
-}
-
-# Prints the time of each answer, until the file `stop` exists. The health check includes the database.
-probe() {
-  # shellcheck disable=SC2016 # The inner shell expands it.
-  "$LAB" exec bash -c 'until [ -e stop ]; do
-    curl -fso /dev/null --connect-timeout 0.5 --max-time 5 http://10.78.0.11:30300/api/healthz && echo "$EPOCHREALTIME"
-    sleep 0.2
-  done'
 }
 
 await_answer() {
@@ -79,15 +51,6 @@ measure() {
 restart() { kubectl delete pods --all; }
 rollback() { dr restore rollback release/gitea -n gitea --from latest --kubeconfig admin.conf --yes; }
 
-"$DR_ROOT/eng/restic.sh"
-# The first call downloads Helm, and the lab's network has no internet access.
-"$DR_ROOT/eng/conda-tool.sh" helm version >&2
-"$LAB" down
-rm -rf "$WORK" "$RESULTS"
-mkdir -p "$WORK" "$RESULTS"
-trap 'touch "$WORK/stop"; "$LAB" down; wait; rm -rf "$WORK"' EXIT
-cd "$WORK"
-install_gitea >&2
 add_data
 dr service init --discover --kubeconfig admin.conf --name prod --store-directory "$WORK/store" --yes
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # One phase of a night with stock restic: one repository, a cache that is kept, and no SSH. Runs in the site of bench/site.sh.
-# Usage: restic-site.sh setup|backup|prove|prune
+# Usage: restic-site.sh setup|backup|prove|prune|restore
 set -euo pipefail
 
 # Without the region, each run would ask for it.
@@ -32,6 +32,16 @@ prove() {
   rm -r restored
 }
 
+# One run for each claim, with the nodes side by side.
+restore_all() {
+  local node processes=() process
+  for node in 1 2 3 4; do
+    folders | grep "^/mnt/nodes/$node/" | while read -r folder; do restore "$folder" --verify; done &
+    processes+=($!)
+  done
+  for process in "${processes[@]}"; do wait "$process"; done
+}
+
 case "$1" in
   setup)
     restic init
@@ -41,5 +51,6 @@ case "$1" in
     ;;
   backup) folders | xargs -n 1 restic backup --quiet ;;
   prove) prove ;;
+  restore) restore_all ;;
   prune) restic forget --quiet --keep-last 1 --prune ;;
 esac

@@ -70,10 +70,13 @@ run_stock() {
   local phase script="$DR_ROOT/bench/contenders/restic-site.sh"
   timed restic-setup backup "$script" setup
   for phase in backup prove prune; do timed restic "$phase" "$script" "$phase"; done
+  timed restic-restore volumes "$script" restore
+  rm -r restored
 }
 
 restore_and_compare() {
   local claim node
+  dr-restore status --json >"$RESULTS/status.json" || [ $? = 3 ]
   mkdir originals
   mv nodes/*/claim-* originals
   timed restore volumes dr-restore run latest-proven --inventory inventory.yaml --only volumes --yes

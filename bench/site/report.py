@@ -1,5 +1,6 @@
 """Prints the tables of a run. A request belongs to the phase in which it arrived. Usage: report.py RESULTS"""
 
+import json
 import re
 import sys
 from collections import Counter, namedtuple
@@ -53,6 +54,17 @@ def print_targets(ours, theirs):
     print_table(["", "Dr", "restic", "ratio", "target"], rows)
 
 
+def print_restore(phases):
+    ours, theirs = (next(phase.seconds for phase in phases if phase.run == run) for run in ("restore", "restic-restore"))
+    status = json.loads(Path(sys.argv[1], "status.json").read_text())["clusters"][0]
+    predicted = status["restoreSeconds"] - status["controlPlaneSeconds"]
+    rows = [
+        ["restic", f"{theirs:.1f} s", f"{ours:.1f} s", f"{ours / theirs:.2f}", 0.8],
+        ["the prediction for the volumes", f"{predicted:.1f} s", f"{ours:.1f} s", f"{ours / predicted:.2f}", "0.67 to 1.5"],
+    ]
+    print_table(["restore, against", "its time", "Dr", "ratio", "target"], rows)
+
+
 def print_phases(phases):
     rows = []
     for phase in phases:
@@ -72,6 +84,7 @@ def main():
     ours = [phase for phase in phases if phase.run == "night-2"]
     theirs = [phase for phase in phases if phase.run == "restic"]
     print_targets(ours, theirs)
+    print_restore(phases)
     print_phases(phases)
     print_keys(ours + theirs)
 

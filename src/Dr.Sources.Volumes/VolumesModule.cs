@@ -48,6 +48,14 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
                 [
                     new(Name, plan => plan.Volumes?.Targets.Sum(target => target.Snapshot.Bytes), VolumesSteps.Stage),
                     new(
+                        "applications",
+                        plan =>
+                            plan.Volumes is { IsRebuild: true } volumes
+                                ? volumes.Snapshots().Sum(snapshot => snapshot.Bytes)
+                                : null,
+                        RebuildSteps.Application
+                    ),
+                    new(
                         "mounted volumes",
                         plan =>
                             plan.Volumes is { Fills: [_, ..] fills } ? fills.Sum(fill => fill.Snapshot.Bytes) : null,
@@ -261,37 +269,7 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
         new VolumeBrowser(tools, source, scratch);
 
     public SourceVerdict? Evaluate(Manifest manifest, RestorePlan plan, RestoreReport report) =>
-        report.Volumes is { } volumes
-            ? new SourceVerdict(
-                Summary(volumes),
-                volumes.CheckedPart is not null
-                    || volumes.RestoredVolumes.Count
-                        == VolumesFacts.Of(manifest).Volumes - (plan.Volumes?.Superseded ?? 0)
-            )
-            {
-                IsEmpty = VolumesFacts.Of(manifest).Files == 0,
-                MayBeEmpty = true,
-                IsOnlyRead = volumes.Files == 0,
-            }
-            : null;
+        VolumesReport.Evaluate(manifest, plan, report);
 
-    public IEnumerable<ReportLines> Describe(RestoreReport report) =>
-        report.Volumes is { } volumes
-            ?
-            [
-                new(
-                    Name,
-                    [
-                        ("volumes", Summary(volumes)),
-                        .. (volumes.Consistency ?? []).Select(volume => (volume.Name, volume.Description)),
-                        .. (volumes.Databases ?? []).Select(database => (database.Name, database.Description)),
-                        .. volumes.OldData.Select(place => ("old data", place)),
-                    ]
-                ),
-            ]
-            : [];
-
-    private static string Summary(VolumesObservation volumes) =>
-        (volumes.CheckedPart is { } part ? $"repository checked, part {part} of its data read; a sample of " : "")
-        + $"{HumanText.Count(volumes.RestoredVolumes.Count, "volume")} restored: {HumanText.Count(volumes.Files, "file")}, {HumanText.Size(volumes.Bytes)}";
+    public IEnumerable<ReportLines> Describe(RestoreReport report) => VolumesReport.Describe(report);
 }

@@ -163,13 +163,13 @@ public sealed class PlanningTests
             DateTimeOffset.UnixEpoch
         );
 
-        var steps = VolumesSteps.For(
+        var steps = RebuildSteps.For(
             plan,
             VolumesPlanner.ForRebuild(s_inventory, [Snapshot("a", "old") with { IsPinned = false }])
         );
 
         Assert.Equal(
-            VolumesSteps.Pin,
+            RebuildSteps.Pin,
             Assert.Single(steps, step => step.HoldsUp.Contains(PlanBarrier.ReadyToReschedule)).Id
         );
     }

@@ -4,6 +4,7 @@ using Dr.Drills;
 using Dr.Findings;
 using Dr.Infrastructure.WebMarkup;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Restores;
 
 namespace Dr.Application.Drills;
 
@@ -35,7 +36,7 @@ public static class DrillPage
             {Figures(drill)}
             {Section("What was proven", Covered(drill))}
             {Section("What was not tried", NotCovered(drill))}
-            {Section("Databases", Databases(drill))}
+            {Applications(drill)}{Section("Databases", Databases(drill))}
             {Section("Findings", Findings(drill))}
             {Section("Time of each step", drill.Steps.Count == 0 ? null : StepChart.Draw(drill.Steps))}
             {Section("Compared with earlier drills", History(drill, past))}
@@ -87,13 +88,15 @@ public static class DrillPage
     private static Html Figures(DrillReport drill)
     {
         var took = drill.RestoreSeconds is { } seconds ? Duration(seconds) : "none";
+        var predicted = drill.PredictedSeconds is { } all ? $"about {Duration(all)} with all volumes; " : "";
         var within =
             drill.RestoreSeconds is null ? "it did not finish"
-            : drill.RestoreSeconds <= drill.WantedSeconds ? $"allowed: {Ticks.Text(drill.WantedSeconds)}"
+            : (drill.PredictedSeconds ?? drill.RestoreSeconds) <= drill.WantedSeconds
+                ? $"allowed: {Ticks.Text(drill.WantedSeconds)}"
             : $"TOO LONG: the limit is {Ticks.Text(drill.WantedSeconds)}";
         return $"""
             <dl class="figures">
-            <div><dt>Restore took</dt><dd>{took}<small>{within}</small></dd></div>
+            <div><dt>Restore took</dt><dd>{took}<small>{predicted}{within}</small></dd></div>
             <div><dt>Age of the data</dt><dd>{HumanText.Age(
                 drill.At - drill.CapturedAt
             )}<small>what a disaster would have lost</small></dd></div>
@@ -116,6 +119,19 @@ public static class DrillPage
         drill.NotCovered.Count == 0
             ? null
             : Table(["Part", "Why"], drill.NotCovered.Select(part => Cells(part.What, part.Why)));
+
+    private static Html Applications(DrillReport drill) =>
+        Section(
+            "Applications",
+            drill.Applications is null
+                ? null
+                : Table(
+                    ["", "Result"],
+                    ApplicationText
+                        .Lines(drill.ControlPlaneSeconds, drill.Applications)
+                        .Select(line => Cells(line.Name, line.Text))
+                )
+        );
 
     private static Html? Databases(DrillReport drill) =>
         drill.Databases is { } databases

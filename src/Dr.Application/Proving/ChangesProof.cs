@@ -81,17 +81,14 @@ internal sealed class ChangesProof(
             );
         }
 
-        foreach (
-            var report in followed.Contains(StreamIndex.Source)
-                ? await ProveDatabasesAsync(point, cancellationToken)
-                : []
+        var logs = followed.Contains(StreamIndex.Source) ? await ProveDatabasesAsync(point, cancellationToken) : [];
+        return new(
+            [.. covered, .. logs.SelectMany(log => log.Covered)],
+            [.. findings, .. logs.SelectMany(log => log.Findings)]
         )
         {
-            covered.AddRange(report.Covered);
-            findings.AddRange(report.Findings);
-        }
-
-        return new ChangesReport(covered, findings);
+            LogBytesPerSecond = logs.Min(log => log.LogBytesPerSecond),
+        };
     }
 
     private async Task<List<ChangesReport>> ProveDatabasesAsync(

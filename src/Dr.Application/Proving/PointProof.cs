@@ -101,7 +101,7 @@ public sealed class PointProof : IDisposable
         );
         // Replayed changes cannot be compared with a damaged point.
         var replayed = trial.Passed is false ? null : await changes.RunAsync(opened, cancellationToken);
-        if (proof is not null && replayed?.Outcome == ErrorCode.Damaged)
+        if (proof is not null && replayed is { Outcome: ErrorCode.Damaged } or { LogBytesPerSecond: not null })
         {
             await _recorder.RecordAsync(proof, replayed, cancellationToken);
         }

@@ -68,13 +68,14 @@ public sealed class ProofRecorder : IDisposable
             ? await AppendAsync(
                 Create(point, ProofLevel.Proven, passed, trial.OutcomeFindings(), trial.Restore?.Seconds) with
                 {
+                    Times = trial.Times,
                     Databases = trial.HasDatabaseRows ? [.. trial.Rows.Where(row => row.Database is not null)] : null,
                 },
                 cancellationToken
             )
             : null;
 
-    /// <summary>Repeats a proof with the damage of the changes that lead to its point. The point itself is good, so these are warnings.</summary>
+    /// <summary>Repeats a proof with the rate and the damage of the changes that lead to its point. The point is good, so damage is a warning.</summary>
     public Task<Proof> RecordAsync(Proof proof, ChangesReport changes, CancellationToken cancellationToken)
     {
         var damage = changes
@@ -82,7 +83,16 @@ public sealed class ProofRecorder : IDisposable
             .Select(finding => (finding.Unsealed ?? finding) with { Severity = Severity.Warning, IsDamage = false });
         // The name of a proof has its time in milliseconds.
         var at = new[] { _clock.GetUtcNow(), proof.At.AddMilliseconds(1) }.Max();
-        return AppendAsync(proof with { At = at, Findings = [.. proof.Findings.Union(damage)] }, cancellationToken);
+        var times = proof.Times is null ? null : proof.Times with { LogBytesPerSecond = changes.LogBytesPerSecond };
+        return AppendAsync(
+            proof with
+            {
+                At = at,
+                Times = times,
+                Findings = [.. proof.Findings.Union(damage)],
+            },
+            cancellationToken
+        );
     }
 
     public void Dispose()

@@ -82,6 +82,7 @@ public static class TrialVerdict
                 .Where(part => verdicts[part].Server is not null)
                 .ToDictionary(part => part, part => verdicts[part].Server!),
             Sizes = catalog.SizesOf(plan),
+            Times = verdicts.Values.Select(verdict => verdict.Times).FirstOrDefault(times => times is not null),
             Findings =
             [
                 .. report.Findings.Union(findings),

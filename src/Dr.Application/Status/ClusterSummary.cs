@@ -21,8 +21,14 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
     /// <summary>The age of the oldest data in the newest proven state.</summary>
     public double? ProvenAgeSeconds { get; init; }
 
-    /// <summary>Null if no restore was timed yet.</summary>
+    /// <summary>Until the last application has its data; null if no restore was timed yet.</summary>
     public double? RestoreSeconds { get; init; }
+
+    /// <summary>The part of that time before the applications begin; null unless it includes volumes.</summary>
+    public double? ControlPlaneSeconds { get; init; }
+
+    /// <inheritdoc cref="RecoveryPrediction.LacksVolumes"/>
+    public bool RestoreLacksVolumes { get; init; }
 
     /// <summary>If false, <see cref="RestoreSeconds"/> covers only the data.</summary>
     public bool IsRehearsed { get; init; }
@@ -75,6 +81,10 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
                 NewestProven = seen.NewestProven?.Point.Id,
                 ProvenAgeSeconds = seen.ProvenAge?.TotalSeconds,
                 RestoreSeconds = seen.PredictedRecovery?.TotalSeconds,
+                ControlPlaneSeconds = seen.Prediction is { ApplicationsSeconds: not null } both
+                    ? both.ControlPlaneSeconds
+                    : null,
+                RestoreLacksVolumes = seen.Prediction?.LacksVolumes ?? false,
                 IsRehearsed = RecoveryPrediction.IsRehearsed(drills),
                 Copies = copies,
                 Databases = databases.Extend(DatabaseList.Of(seen.Listing, invocation.Modules())),

@@ -13,6 +13,9 @@ public sealed record DatabaseReach(SegmentHeader? Index, IReadOnlyList<Finding> 
 {
     public static DatabaseReach None { get; } = new(null, []);
 
+    /// <summary>Of all logs since the backups in the newest point.</summary>
+    public long LogBytes { get; private init; }
+
     /// <summary>For the lag of a copy, which gets each index after the segments that it names.</summary>
     public IEnumerable<CoveredWindow> IndexWindow =>
         Index is null ? [] : [new(Index.Source, Index.Chain, Index.Since, Index.Until, null)];
@@ -31,10 +34,11 @@ public sealed record DatabaseReach(SegmentHeader? Index, IReadOnlyList<Finding> 
             .Points.FirstOrDefault()
             ?.Proofs.Where(proof => proof.Level == ProofLevel.Proven)
             .MaxBy(proof => proof.At);
+        var bytes = 0L;
         var damage = await Task.WhenAll(
             (index?.Index?.Streams ?? []).Where(end => end.CoveredFrom is not null).Select(CheckAsync)
         );
-        return new(index, [.. damage.OfType<Finding>()]);
+        return new(index, [.. damage.OfType<Finding>()]) { LogBytes = bytes };
 
         async Task<Finding?> CheckAsync(StreamEnd end)
         {
@@ -42,8 +46,20 @@ public sealed record DatabaseReach(SegmentHeader? Index, IReadOnlyList<Finding> 
             var chains = (await segments.ListSinceAsync(end.Stream!, since, cancellationToken)).Where(chain =>
                 chain.Id == end.Chain
             );
+            var runs = await SegmentRun.ReadAsync(segments, chains, recipients, cancellationToken);
+            if (runs is [.., { First: { } first, Last: { } last }])
+            {
+                // After a gap or a restore, the chain continues a later backup than that of the point.
+                var start = MembersOf(end, databases)
+                    .Select(database => database.LogEnd ?? 0)
+                    .Where(offset => offset <= last.To.Offset)
+                    .Append(first.From.Offset)
+                    .Max();
+                Interlocked.Add(ref bytes, Math.Max(0, last.To.Offset - start));
+            }
+
             var why =
-                FindObstacle(await SegmentRun.ReadAsync(segments, chains, recipients, cancellationToken), end, since)
+                FindObstacle(runs, end, since)
                 ?? proof
                     ?.Findings.FirstOrDefault(finding =>
                         finding.Code == Codes.Continuous.Damaged && finding.Subject == end.Subject

@@ -97,10 +97,15 @@ public sealed class StatusCommand : DrCommand
                     $"{(summary.ProvenAgeSeconds is { } age ? $"{summary.NewestProven}, data of {Time(age)} ago" : "none")}; objective: {Time(summary.RpoSeconds)}"
                 )
             );
+            var scope =
+                summary.ControlPlaneSeconds is { } first
+                    ? $" for the last application, {Time(first)} for the control plane"
+                : summary.RestoreLacksVolumes ? " without the volumes"
+                : "";
             facts.Add(
                 (
                     "restore time",
-                    $"{(summary.RestoreSeconds is { } time ? $"about {Time(time)}{(summary.IsRehearsed ? "" : ", data only")}" : "not measured")}; objective: {Time(summary.RtoSeconds)}"
+                    $"{(summary.RestoreSeconds is { } time ? $"about {Time(time)}{scope}{(summary.IsRehearsed ? "" : ", data only")}" : "not measured")}; objective: {Time(summary.RtoSeconds)}"
                 )
             );
         }

@@ -30,6 +30,11 @@ internal sealed record StoreReading(
         var reach = new RestoreReach(configuration, cluster, environment);
         var runs = await reach.ReadChangesAsync(points.Segments, reach.StartsIn(seen), cancellationToken);
         var databases = await reach.ReadDatabasesAsync(points.Segments, listing, cancellationToken);
-        return new(reach.AddTo(seen, runs).With(databases.Damage), runs, drills.Drills, databases);
+        return new(
+            reach.AddTo(seen, runs).With(databases.Damage).WithLogs(databases.LogBytes),
+            runs,
+            drills.Drills,
+            databases
+        );
     }
 }

@@ -4,6 +4,7 @@ using Dr.Findings;
 using Dr.Json;
 using Dr.Manifests;
 using Dr.Proofs;
+using Dr.Recovery;
 
 namespace Dr.Drills;
 
@@ -47,6 +48,15 @@ public sealed record DrillReport
 
     /// <summary>The time of the restore alone; null if it did not finish.</summary>
     public double? RestoreSeconds { get; init; }
+
+    /// <inheritdoc cref="RestoreReport.ControlPlaneSeconds"/>
+    public double? ControlPlaneSeconds { get; init; }
+
+    /// <inheritdoc cref="RestoreReport.Applications"/>
+    public IReadOnlyList<RestoredApplication>? Applications { get; init; }
+
+    /// <summary>A sandbox restores only a sample of the volumes. This is the time with all of them; otherwise null.</summary>
+    public double? PredictedSeconds { get; init; }
 
     /// <summary>How long the owners of the cluster accept a restore to take.</summary>
     public required double WantedSeconds { get; init; }

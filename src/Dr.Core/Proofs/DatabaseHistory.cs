@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Dr.Findings;
 
 namespace Dr.Proofs;
@@ -46,6 +47,7 @@ public sealed class DatabaseHistory
             Version = database.Database.Version,
             Member = database.Database.Member,
             Moment = database.Database.CapturedAt,
+            LogEnd = database.Database.LogEnd,
             LastPassed = CheckOf(results.Find(result => result.Row.State == SourceProofState.Compared).Proof),
             Failure = results is [{ Row.State: SourceProofState.Failed } last, ..] ? CheckOf(last.Proof) : null,
             Remark = _rows[name].FirstOrDefault().Row is { State: not SourceProofState.Compared } newest
@@ -110,6 +112,10 @@ public sealed record DatabaseStatus(string Name, string Engine, string Copy)
 
     /// <summary>The newest state that can be restored; null if that was not determined.</summary>
     public DateTimeOffset? Moment { get; init; }
+
+    /// <inheritdoc cref="DatabaseFacts.LogEnd"/>
+    [JsonIgnore]
+    public long? LogEnd { get; init; }
 
     /// <summary>Its stored log leads to that state.</summary>
     public bool FromChanges { get; init; }

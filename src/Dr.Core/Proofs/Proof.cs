@@ -33,6 +33,9 @@ public sealed record Proof
     /// <summary>How long the check took; for <see cref="ProofLevel.Proven"/>, how long the restore took. Null if not measured.</summary>
     public double? Seconds { get; init; }
 
+    /// <summary>Null unless a sandbox has measured the files of applications.</summary>
+    public RestoreTimes? Times { get; init; }
+
     /// <summary>The recipient whose identity opened the point. Null if it was not opened, or if the release did not record it.</summary>
     public string? OpenedBy { get; init; }
 

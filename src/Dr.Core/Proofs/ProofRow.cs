@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Dr.Proofs;
 
 /// <summary>What a proof did with one source of a point, or with one item of a source.</summary>
@@ -42,6 +44,10 @@ public sealed record DatabaseFacts(string Engine, string Copy)
 
     /// <summary>Of its snapshot; null in a proof.</summary>
     public DateTimeOffset? CapturedAt { get; init; }
+
+    /// <summary>The position up to which its snapshot has its log; null in a proof, and if it is not followed.</summary>
+    [JsonIgnore]
+    public long? LogEnd { get; init; }
 
     public override string ToString() => $"{Engine} {Version}".TrimEnd();
 }

@@ -32,6 +32,10 @@ public sealed record TrialReport
     /// <summary>By part: the server that it was restored onto.</summary>
     public IReadOnlyDictionary<string, string> Servers { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>Null unless a sandbox has measured the files of applications.</summary>
+    [JsonIgnore]
+    public RestoreTimes? Times { get; init; }
+
     /// <summary>By part: how much was restored.</summary>
     public IReadOnlyDictionary<string, long> Sizes { get; init; } = new Dictionary<string, long>();
 

@@ -54,7 +54,9 @@ public sealed record ClusterProtection
             : null;
 
     /// <summary>The predicted RTO; null if no restore was timed yet. See <see cref="RecoveryPrediction"/>.</summary>
-    public TimeSpan? PredictedRecovery { get; private init; }
+    public TimeSpan? PredictedRecovery => Prediction?.Total;
+
+    public RecoveryPrediction? Prediction { get; private init; }
 
     /// <summary>Worst first.</summary>
     public IReadOnlyList<Finding> Findings { get; private init; } = [];
@@ -84,7 +86,7 @@ public sealed record ClusterProtection
             DrilledAt = drills
                 .Where(drill => drill.At <= now + ClockSkew.Tolerated)
                 .Max(drill => (DateTimeOffset?)drill.At),
-            PredictedRecovery = RecoveryPrediction.Of(listing.Points, drills),
+            Prediction = RecoveryPrediction.Of(listing.Points, drills),
         };
         return seen with
         {
@@ -98,6 +100,22 @@ public sealed record ClusterProtection
         {
             Findings = [.. findings.OfType<Finding>().Concat(Findings).OrderByDescending(finding => finding.Severity)],
         };
+
+    /// <summary>Adds the replay of the databases' logs to the prediction, and judges the objective again.</summary>
+    public ClusterProtection WithLogs(long bytes)
+    {
+        if (Prediction is null || bytes == 0)
+        {
+            return this;
+        }
+
+        var seen = this with
+        {
+            Prediction = Prediction with { LogBytes = bytes },
+            Findings = [.. Findings.Where(finding => finding.Code != Codes.Protection.RtoMissed)],
+        };
+        return seen.With(ProtectionRules.RecoveryTime(seen));
+    }
 
     /// <summary>If the store is empty, advises to refill it instead of taking a backup.</summary>
     /// <param name="copy">The name of a copy that may have points; null if there is none.</param>

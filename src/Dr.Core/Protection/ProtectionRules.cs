@@ -77,7 +77,7 @@ internal static class ProtectionRules
         );
     }
 
-    private static IEnumerable<Finding> RecoveryTime(ClusterProtection seen)
+    internal static IEnumerable<Finding> RecoveryTime(ClusterProtection seen)
     {
         if (seen.PredictedRecovery is { } predicted && predicted > seen.Objective.RecoveryTime)
         {
@@ -86,7 +86,9 @@ internal static class ProtectionRules
                 Codes.Protection.RtoMissed,
                 seen.Cluster.ToString(),
                 $"a restore is expected to take {Hours(predicted)}; the objective is at most {Hours(seen.Objective.RecoveryTime)}",
-                "find the longest step in the report of the last drill"
+                seen.Prediction!.ControlPlaneSeconds > predicted.TotalSeconds / 2
+                    ? "find the longest step in the report of the last drill"
+                    : "most of that is the data of applications: use a faster link to the store, or change objective.rto; a rehearsal measures the real time"
             );
         }
     }

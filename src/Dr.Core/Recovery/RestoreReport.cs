@@ -38,6 +38,12 @@ public sealed record RestoreReport : Sectioned
     /// <summary>The total of all steps, over all processes of the run.</summary>
     public required double Seconds { get; init; }
 
+    /// <summary>Until the control plane and the nodes were up. Null, like <see cref="Applications"/>, unless a rebuild has restored volumes.</summary>
+    public double? ControlPlaneSeconds { get; init; }
+
+    /// <summary>In the order in which they got the link.</summary>
+    public IReadOnlyList<RestoredApplication>? Applications { get; init; }
+
     /// <summary>The plan's estimate, if it had one.</summary>
     public double? EstimatedSeconds { get; init; }
 

@@ -23,5 +23,8 @@ public sealed class HostSet
     public static IHost Reach(SshAccess login, TimeProvider clock, string? address = null) =>
         Reach(address ?? login.Address, login with { Address = address ?? login.Address }, clock);
 
+    /// <summary>The output of a command with <see cref="HostCommand.Pipes"/>, without what its login has printed.</summary>
+    public static string WithoutLogin(string output) => SshHost.WithoutMark(output);
+
     public static bool IsOverSsh(IHost host) => host is SshHost;
 }

@@ -196,7 +196,7 @@ internal sealed partial class SshHost(string name, SshAccess access, TimeProvide
             Error = WithoutMark(result.Error),
         };
 
-    private static string WithoutMark(string text)
+    internal static string WithoutMark(string text)
     {
         var started = text.IndexOf(Mark);
         if (started < 0)

@@ -1,5 +1,7 @@
+using System.Text.Json;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Json;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 
@@ -61,4 +63,14 @@ public sealed record ExpectedCluster(
 {
     /// <summary>The static pods of each control plane.</summary>
     public IReadOnlyList<string> Components { get; init; } = [];
+
+    /// <summary>Set only for <see cref="In"/>.</summary>
+    public TimeSpan ReadyTimeout { get; init; }
+
+    /// <summary>For the steps of other parts. Null unless the run has replaced the nodes of a cluster.</summary>
+    public static ExpectedCluster? In(StepContext context) =>
+        context
+            .Ended.Values.Select(outcome => outcome.Facts?["expectedCluster"])
+            .FirstOrDefault(facts => facts is not null)
+            ?.Deserialize<ExpectedCluster>(DrJson.Line);
 }

@@ -62,7 +62,7 @@ public sealed class RemoveNodesAction(string name, IRebuiltCluster cluster) : IS
         var lost = silent.Except(running).ToList();
         var removed = await RemoveAsync(api, context, lost, cancellationToken);
         var survivors = workers.Except(lost).Select(node => node.Name).ToList();
-        return StepOutcome.Of(
+        return StepOutcome.With(
             string.Join(
                 ", ",
                 removed
@@ -70,6 +70,7 @@ public sealed class RemoveNodesAction(string name, IRebuiltCluster cluster) : IS
                     .Select(finding => finding.Subject)
                     .DefaultIfEmpty("none")
             ) + (survivors.Count == 0 ? "" : $"; still running: {string.Join(", ", survivors)}"),
+            new { ExpectedCluster = cluster.Expect(context) with { ReadyTimeout = cluster.ReadyTimeout } },
             [.. removed, .. running.Select(Disconnected), .. dropped.Select(Dropped)]
         );
     }

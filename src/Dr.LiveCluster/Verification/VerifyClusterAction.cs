@@ -10,9 +10,6 @@ namespace Dr.LiveCluster.Verification;
 /// <summary>Verifies that the cluster works for its users: nodes, control plane, kubelets, workloads, Secrets, DNS and Services.</summary>
 public sealed class VerifyClusterAction(string name, IRebuiltCluster cluster) : IStepAction
 {
-    // The scheduler retries a pod within 10 seconds after the nodes have changed.
-    private static readonly TimeSpan s_settle = TimeSpan.FromSeconds(20);
-
     public string Name => name;
 
     public bool RerunOnResume => true;
@@ -59,15 +56,10 @@ public sealed class VerifyClusterAction(string name, IRebuiltCluster cluster) : 
         CancellationToken cancellationToken
     )
     {
-        var expected = cluster.Expect(context);
-        var running = new RunningPods(api);
+        var reader = new HealthReader(api, context.Plan, cluster.Expect(context), null);
         var poll = new Poll(api.Clock, cluster.ReadyTimeout) { Progress = context.Report };
-        var stuck = new Poll(api.Clock, s_settle);
-        return await poll.UntilAsync(
-            () => ReadAsync(api, context.Plan, expected, running, cancellationToken),
-            IsFinal,
-            cancellationToken
-        );
+        var stuck = new Poll(api.Clock, HealthReader.Settle);
+        return await poll.UntilAsync(() => reader.ReadAsync(cancellationToken), IsFinal, cancellationToken);
 
         bool IsFinal(ClusterHealth health)
         {
@@ -79,48 +71,6 @@ public sealed class VerifyClusterAction(string name, IRebuiltCluster cluster) : 
 
             return health.IsReady || stuck.IsOver;
         }
-    }
-
-    private static async Task<ClusterHealth> ReadAsync(
-        ApiClient api,
-        RestorePlan plan,
-        ExpectedCluster expected,
-        RunningPods running,
-        CancellationToken cancellationToken
-    )
-    {
-        var nodes = await api.ListAsync(
-            ApiTypes.Nodes,
-            node =>
-                (
-                    node.TextAt("metadata", "name")!,
-                    node.Condition("Ready") is var ready && ready.TextAt("status") == "True"
-                        ? null
-                        : ObjectMessages.Filter(ready.TextAt("message")) ?? "it has not reported its status"
-                ),
-            cancellationToken
-        );
-        var heartbeats = await Heartbeats.ReadAsync(api, plan, cancellationToken);
-        var pods = await running.CheckAsync(
-            await api.ListAsync(ApiTypes.Pods, PodState.Of, cancellationToken),
-            pod =>
-                expected.Workloads.Contains(pod.Owner)
-                && pod.Node is { } node
-                && heartbeats.Contains(node)
-                && !expected.NewNodes.Contains(node)
-                && !(pod.StartedAt >= expected.RestartedAfter),
-            cancellationToken
-        );
-        return new ClusterHealth(
-            expected,
-            nodes.ToDictionary(),
-            heartbeats,
-            pods,
-            await Workload.ListAsync(api, cancellationToken)
-        )
-        {
-            Blocked = await BlockedWorkloads.ReadAsync(api, null, expected.RestartedAfter, cancellationToken),
-        };
     }
 
     // The API server decrypts every Secret for this list, and sends none of the values.

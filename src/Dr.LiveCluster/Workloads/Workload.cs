@@ -55,10 +55,17 @@ public sealed record Workload(string Name, long Desired, long Ready)
                 .Select(workload => workload.Name),
         ];
 
-    public static async Task<IReadOnlyList<Workload>> ListAsync(ApiClient api, CancellationToken cancellationToken)
+    /// <param name="space">Null for all namespaces.</param>
+    public static async Task<IReadOnlyList<Workload>> ListAsync(
+        ApiClient api,
+        CancellationToken cancellationToken,
+        string? space = null
+    )
     {
         var lists = await Task.WhenAll(
-            Types.Select(type => api.ListAsync(type, content => Of(type, content), cancellationToken))
+            Types.Select(type =>
+                new ObjectList(api, type, space).SelectAsync(content => Of(type, content), cancellationToken)
+            )
         );
         return [.. lists.SelectMany(list => list)];
     }

@@ -1,4 +1,5 @@
 using Dr.Findings;
+using Dr.Proofs;
 
 namespace Dr.Modules.Sources;
 
@@ -18,6 +19,9 @@ public sealed record SourceVerdict(string Covered, bool IsEqual)
 
     /// <summary>The version of the server that it was restored into.</summary>
     public string? Server { get; init; }
+
+    /// <summary>Null unless a sandbox has measured the files of applications.</summary>
+    public RestoreTimes? Times { get; init; }
 
     /// <summary>Another reason why this restore does not prove the point.</summary>
     public Finding? Objection { get; init; }

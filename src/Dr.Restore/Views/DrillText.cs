@@ -1,6 +1,7 @@
 using Dr.Drills;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Restores;
 using Spectre.Console;
 
 namespace Dr.Restore.Views;
@@ -23,6 +24,8 @@ internal static class DrillText
             ("cluster", $"{drill.Cluster}"),
             ("point", $"{drill.Point}"),
             ("restore took", drill.RestoreSeconds is { } took ? Duration(took) : "did not finish"),
+            .. drill.PredictedSeconds is { } all ? new[] { ("with all volumes", $"about {Duration(all)}") } : [],
+            .. ApplicationText.Lines(drill.ControlPlaneSeconds, drill.Applications),
             ("last time", drill.Before is { } before ? Compared(before) : "no previous drill"),
             .. drill.Covered.Select(part => (part.Part, part.Text)),
             .. drill.NotCovered.Select(part => (part.What, $"not tried: {part.Why}")),

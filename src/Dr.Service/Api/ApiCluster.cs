@@ -15,7 +15,8 @@ namespace Dr.Service.Api;
 /// <param name="NewestProven">The point that a restore would use.</param>
 /// <param name="ProvenAge">The data loss if the site were lost now.</param>
 /// <param name="WantedProvenAge">The RPO.</param>
-/// <param name="PredictedRecovery">How long a restore would take.</param>
+/// <param name="PredictedRecovery">How long a restore would take, until the last application has its data.</param>
+/// <param name="PredictedControlPlane">The part of that time before the applications begin.</param>
 /// <param name="Rehearsed">Whether a recent drill timed a restore onto rehearsal machines. If not, <c>predictedRecovery</c> covers only the data.</param>
 /// <param name="WantedRecovery">The RTO.</param>
 /// <param name="Findings">Worst first.</param>
@@ -33,6 +34,7 @@ internal sealed record ApiCluster(
     double? ProvenAge,
     double? WantedProvenAge,
     double? PredictedRecovery,
+    double? PredictedControlPlane,
     bool Rehearsed,
     double? WantedRecovery,
     IReadOnlyList<Finding> Findings,
@@ -55,6 +57,7 @@ internal sealed record ApiCluster(
             status.ProvenAge?.TotalSeconds,
             seen?.Objective.RecoveryPoint.TotalSeconds,
             seen?.PredictedRecovery?.TotalSeconds,
+            seen?.Prediction?.ControlPlaneSeconds,
             status.IsRehearsed,
             seen?.Objective.RecoveryTime.TotalSeconds,
             status.Verdict?.Findings ?? [],

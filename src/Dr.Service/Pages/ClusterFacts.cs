@@ -57,9 +57,16 @@ internal static class ClusterFacts
         var wanted = cluster.Protection is { } seen
             ? $"objective: {PageLabels.Rough(seen.Objective.RecoveryTime)}"
             : "";
+        var scope = cluster.Protection?.Prediction switch
+        {
+            { ApplicationsSeconds: not null } both =>
+                $"control plane: {PageLabels.Rough(TimeSpan.FromSeconds(both.ControlPlaneSeconds))}; ",
+            { LacksVolumes: true } => "without the volumes; ",
+            _ => "",
+        };
         return cluster.Protection?.PredictedRecovery is { } time
             ? (Html)
-                $"<dd>about {PageLabels.Rough(time)}</dd><dd>{(cluster.IsRehearsed ? "" : "data only; ")}{wanted}</dd>"
+                $"<dd>about {PageLabels.Rough(time)}</dd><dd>{scope}{(cluster.IsRehearsed ? "" : "data only; ")}{wanted}</dd>"
             : $"<dd>not measured</dd><dd>{wanted}</dd>";
     }
 

@@ -78,10 +78,16 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, ProgramEnvi
                 .. runs.Select(run => run with { Chain = new(run.Chain.Source, run.Chain.Id, [run.Chain.Numbers[0]]) }),
             ];
             var databases = await reach.ReadDatabasesAsync(SegmentsOf(cluster.Name), seen.Listing, cancellationToken);
-            _changes[cluster.Name] = listed = new ListedChanges(seen.At, starts, runs, databases.Damage);
+            _changes[cluster.Name] = listed = new ListedChanges(
+                seen.At,
+                starts,
+                runs,
+                databases.Damage,
+                databases.LogBytes
+            );
         }
 
-        return reach.AddTo(seen, listed.Runs).With(listed.Damage);
+        return reach.AddTo(seen, listed.Runs).With(listed.Damage).WithLogs(listed.LogBytes);
     }
 
     /// <summary>It can only list them, because it trusts no key.</summary>
@@ -118,6 +124,7 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, ProgramEnvi
         DateTimeOffset At,
         IReadOnlyList<(RecoveryPointId Id, string Source, DateTimeOffset Time)> Starts,
         IReadOnlyList<SegmentRun> Runs,
-        IReadOnlyList<Finding> Damage
+        IReadOnlyList<Finding> Damage,
+        long LogBytes
     );
 }

@@ -36,8 +36,8 @@ internal sealed class MountedCopy(
 
     public static SourceUnavailableException Gone(string claim) =>
         new(
-            "its claim no longer has a volume",
-            $"restore it with `dr-restore restore pvc/{claim} --refill`; if its files are not needed, run a backup with `--accept volumes:{claim}`"
+            "its claim no longer has a volume, or waits for its files",
+            $"unless a restore is running, restore it with `dr-restore restore pvc/{claim} --refill`; if its files are not needed, run a backup with `--accept volumes:{claim}`"
         );
 
     public static SourceUnavailableException NoMount(ClusterPod pod) =>

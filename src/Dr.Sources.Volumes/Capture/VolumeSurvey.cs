@@ -36,20 +36,30 @@ internal sealed class VolumeSurvey
                 .DistinctBy(snapshot => snapshot.Uid)
                 .DistinctBy(snapshot => snapshot.Name),
         ];
-        foreach (var volume in cluster.Volumes)
+        var waiting = cluster
+            .Volumes.Where(volume => volume.IsWaiting)
+            .Select(volume => volume.Name)
+            .Intersect(Earlier.Select(snapshot => snapshot.Name))
+            .ToHashSet();
+        foreach (var volume in cluster.Volumes.Where(volume => !waiting.Contains(volume.Name)))
         {
             Add(volume);
         }
 
-        // A claim that has lost its volume keeps its last snapshot, so that no prune removes its files.
-        foreach (var snapshot in Earlier.Where(snapshot => cluster.LacksVolume(snapshot.Name)))
+        // A claim that has lost its volume, or waits for a rebuild, keeps its last snapshot, so that no prune removes its files.
+        foreach (
+            var snapshot in Earlier.Where(snapshot =>
+                cluster.LacksVolume(snapshot.Name) || waiting.Contains(snapshot.Name)
+            )
+        )
         {
             var gone = ClusterVolume.Gone(snapshot.Name, snapshot.Volume, snapshot.Uid, snapshot.StorageClass);
             if (
                 !options.Exclude.Concat(options.Acknowledged).Any(selector => selector.Matches(gone))
                 && !_accepted.Contains($"{options.Name}:{snapshot.Name}")
                 && (
-                    HeldClaims.IsHeld(cluster.Claims[snapshot.Name])
+                    waiting.Contains(snapshot.Name)
+                    || HeldClaims.IsHeld(cluster.Claims[snapshot.Name])
                     || cluster.Volumes.All(volume => volume.Uid != snapshot.Uid && volume.Name != snapshot.Name)
                 )
             )

@@ -9,6 +9,9 @@ public sealed record ClusterVolume(JsonObject Content)
 {
     public const string HostnameLabel = "kubernetes.io/hostname";
 
+    /// <summary>No node has it. While the affinity of a volume requires it, no pod is scheduled for that volume, and no kubelet mounts it.</summary>
+    public const string WaitingLabel = "dr-restore/waiting-for-data";
+
     private static readonly string[] s_settings =
     [
         "accessModes",
@@ -63,6 +66,10 @@ public sealed record ClusterVolume(JsonObject Content)
     public bool IsShared =>
         Storage?.Place.StartsWith("nfs ", StringComparison.Ordinal) == true
         || Content.ListAt("spec", "accessModes").Any(mode => mode.AsText() == "ReadWriteMany");
+
+    /// <summary>See <see cref="WaitingLabel"/>.</summary>
+    public bool IsWaiting =>
+        Terms.SelectMany(term => term.ListAt("matchExpressions")).Any(match => match.TextAt("key") == WaitingLabel);
 
     public bool HasAffinity => Terms.Count > 0;
 

@@ -146,7 +146,10 @@ public sealed record VolumeSnapshot
     /// <summary>Whether a time, as Dr prints it, names its <see cref="Moment"/>.</summary>
     public bool IsOfMoment(DateTimeOffset time) => Moment is { } moment && CaptureEntry.Truncate(moment) == time;
 
-    public bool IsUnbound() => Name.Split('/')[0] == Unbound;
+    /// <summary>Its namespace, or <see cref="Unbound"/>.</summary>
+    public string Application() => Name.Split('/')[0];
+
+    public bool IsUnbound() => Application() == Unbound;
 
     public static string Describe(Consistency consistency) =>
         consistency switch

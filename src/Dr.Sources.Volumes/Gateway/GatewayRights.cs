@@ -9,6 +9,9 @@ internal sealed record GatewayRights(ResticWriter? Writer, IReadOnlyList<string>
     /// <summary>Null if it may delete nothing.</summary>
     public Func<ResticFile, CancellationToken, Task>? DeleteAsync { get; init; }
 
+    /// <summary>Null if it may read at any time.</summary>
+    public IPackReads? Reads { get; init; }
+
     /// <summary>Enough for a backup.</summary>
     public static GatewayRights Append(ResticWriter writer) =>
         new(writer, [ResticFile.Data, ResticFile.Index, ResticFile.Snapshots]);

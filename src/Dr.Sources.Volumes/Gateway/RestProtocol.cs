@@ -76,6 +76,19 @@ internal sealed class RestProtocol(ResticFiles files, GatewayRights rights)
         }
         else if (exchange.RangeOf(size) is var (offset, count))
         {
+            await (
+                file.Type == ResticFile.Data && rights.Reads is { } reads
+                    ? reads.RunAsync(count, () => SendAsync(offset, count, size), cancellationToken)
+                    : SendAsync(offset, count, size)
+            );
+        }
+        else
+        {
+            await exchange.RespondAsync(HttpStatusCode.RequestedRangeNotSatisfiable, cancellationToken);
+        }
+
+        async Task SendAsync(long offset, long count, long total)
+        {
             await using var content = held is null
                 ? await files.OpenAsync(file, offset, count, cancellationToken)
                 : new MemoryStream(held, (int)offset, (int)count);
@@ -87,14 +100,10 @@ internal sealed class RestProtocol(ResticFiles files, GatewayRights rights)
             );
             if (isPartial)
             {
-                response.Headers["Content-Range"] = $"bytes {offset}-{offset + count - 1}/{size}";
+                response.Headers["Content-Range"] = $"bytes {offset}-{offset + count - 1}/{total}";
             }
 
             await content.CopyToAsync(response.OutputStream, 1 << 17, cancellationToken);
-        }
-        else
-        {
-            await exchange.RespondAsync(HttpStatusCode.RequestedRangeNotSatisfiable, cancellationToken);
         }
     }
 

@@ -30,6 +30,9 @@ public sealed record VolumesInventory
     /// <summary>Volumes that are not restored, each as <c>NAMESPACE/CLAIM</c>.</summary>
     public IReadOnlyList<string> Exclude { get; init; } = [];
 
+    /// <summary>In a rebuild: the namespaces that get their files first.</summary>
+    public IReadOnlyList<string> Order { get; init; } = [];
+
     /// <summary>In a rebuild: the storage classes whose volumes are lost. Their claims get new volumes, with the files of the point.</summary>
     public IReadOnlyList<string> Refill { get; init; } = [];
 
@@ -66,6 +69,7 @@ public sealed record VolumesInventory
             Nodes = nodes.Keys.ToDictionary(node => node, nodes.RequiredText),
             Kubeconfig = section.OptionalPath("kubeconfig"),
             Exclude = section.Values("exclude", YamlValues.Text),
+            Order = section.Values("order", YamlValues.Text),
             Refill = section.Values("refill", YamlValues.Text),
             Reattach = section.Values("reattach", YamlValues.Text),
             StorageClasses = classes.Keys.ToDictionary(name => name, classes.RequiredText),

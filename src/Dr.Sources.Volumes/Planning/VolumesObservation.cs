@@ -1,4 +1,5 @@
 using Dr.LiveCluster.Workloads;
+using Dr.Proofs;
 using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Planning;
@@ -22,6 +23,9 @@ public sealed record VolumesObservation(IReadOnlyList<string> RestoredVolumes, l
 
     /// <summary>Null in a proof, and if the volumes have no database server.</summary>
     public IReadOnlyList<DatabaseObservation>? Databases { get; init; }
+
+    /// <summary>In a proof, without the control plane; otherwise null.</summary>
+    public RestoreTimes? Times { get; init; }
 
     /// <summary>In a proof: the part of the repository's data that was read, such as <c>3/30</c>.</summary>
     public string? CheckedPart { get; init; }

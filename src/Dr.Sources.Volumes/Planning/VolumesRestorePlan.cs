@@ -52,6 +52,14 @@ public sealed record VolumesRestorePlan(
     public DateTimeOffset MomentOf(VolumeSnapshot snapshot) =>
         HasOnlyLogged(snapshot.Name) ? LogOf(snapshot.Name)!.Reached : snapshot.CapturedAt;
 
+    /// <summary>What a rebuild does for some namespaces.</summary>
+    public VolumesRestorePlan Of(params IReadOnlyList<string> applications) =>
+        new(IsRebuild, [.. Targets.Where(target => applications.Contains(target.Snapshot.Application()))], [])
+        {
+            Fills = [.. Fills.Where(fill => applications.Contains(fill.Snapshot.Application()))],
+            Databases = [.. Databases.Where(database => applications.Contains(database.Namespace))],
+        };
+
     public VolumesRestorePlan WithSnapshots(Func<VolumeSnapshot, VolumeSnapshot> change) =>
         this with
         {

@@ -2,21 +2,19 @@ using Dr.Recovery;
 
 namespace Dr.Sources.Volumes.Planning;
 
-/// <summary>The order of a restore of volumes. Pure.</summary>
+/// <summary>The order of a restore of volumes into a running cluster. Pure.</summary>
 internal static class VolumesSteps
 {
     public const string Stage = "volumes/stage";
     public const string Recover = "volumes/recover";
     public const string Place = "volumes/place";
-    public const string Pin = "volumes/pin";
-    public const string Mounts = "volumes/mounts";
-    public const string Block = "volumes/block";
+
     public const string Fill = "volumes/fill";
     public const string Finish = "volumes/finish";
     public const string Databases = "volumes/databases";
     public const string Prove = "volumes/prove";
 
-    private const string MoveBack = "recreate each PersistentVolume from its file in the run's folder";
+    public const string MoveBack = "recreate each PersistentVolume from its file in the run's folder";
 
     public static RestoreStep Proving { get; } =
         new(Prove, "check the restic repository and restore a sample", [], "nothing to undo: it only reads");
@@ -33,32 +31,10 @@ internal static class VolumesSteps
         }
 
         List<string> after = [.. hosts.Select(host => RestoreStep.IdOn(host, Place))];
-        // Without an affinity, the pod would be scheduled on any node as soon as its old node is removed.
-        if (volumes.IsRebuild && volumes.Targets.Any(target => target is { Moves: true, Snapshot.IsPinned: false }))
+        if (volumes.Fills.Count > 0)
         {
-            const string Title = "give a node affinity to moved volumes that have none";
-            yield return new RestoreStep(Pin, Title, [.. after], MoveBack)
-                .AfterBarriers(PlanBarrier.StateRestored, PlanBarrier.ApiReady)
-                .BeforeBarriers(PlanBarrier.ReadyToReschedule);
-            after.Add(Pin);
-        }
-
-        if (volumes is { IsRebuild: true, Fills.Count: > 0 } && plan.Steps.Any(step => step.IsManual))
-        {
-            yield return new RestoreStep(
-                Mounts,
-                "note which volumes have survived on the nodes",
-                [],
-                "nothing to undo: it only reads"
-            )
-                .AfterBarriers(PlanBarrier.Claimed)
-                .BeforeBarriers(PlanBarrier.StateRestored);
-        }
-
-        foreach (var step in volumes.Fills.Count > 0 ? Filling(volumes.IsRebuild) : [])
-        {
-            after.Add(step.Id);
-            yield return step;
+            after.Add(Fill);
+            yield return Filling();
         }
 
         yield return new RestoreStep(
@@ -88,7 +64,7 @@ internal static class VolumesSteps
             ).BeforeBarriers(PlanBarrier.Staged);
         }
 
-        // A rebuild waits for its workloads before it is finished, and they may need this step. Restored objects are compared before it.
+        // Restored objects are compared before this step.
         if (names.Count > 0)
         {
             yield return new RestoreStep(
@@ -96,7 +72,7 @@ internal static class VolumesSteps
                 "reset the state of each database in the cluster, and wait until it serves",
                 [Finish],
                 "nothing to undo: a running database writes that state again"
-            ).AfterBarriers(volumes.IsRebuild ? [] : [PlanBarrier.Finished]);
+            ).AfterBarriers(PlanBarrier.Finished);
         }
     }
 
@@ -112,7 +88,7 @@ internal static class VolumesSteps
             )
             .AfterBarriers(PlanBarrier.Claimed)
             .BeforeBarriers(PlanBarrier.Staged);
-        // No API server runs before the state is restored, so no kubelet starts a pod.
+
         yield return RestoreStep
             .On(
                 host,
@@ -130,27 +106,14 @@ internal static class VolumesSteps
             .BeforeBarriers(PlanBarrier.StateRestored);
     }
 
-    private static IEnumerable<RestoreStep> Filling(bool isRebuild)
-    {
-        var fill = new RestoreStep(
+    private static RestoreStep Filling() =>
+        new RestoreStep(
             Fill,
             "restore and verify files through helper pods",
-            isRebuild ? [Block] : [],
+            [],
             "delete the pods and claims dr-fill-* that are left; keep a Lost claim, or its workload gets an empty one"
-        );
-        return isRebuild
-            ?
-            [
-                new RestoreStep(Block, "keep pods from starting on lost storage", [], MoveBack)
-                    .AfterBarriers(PlanBarrier.StateRestored, PlanBarrier.ApiReady)
-                    .BeforeBarriers(PlanBarrier.LostVolumesBlocked, PlanBarrier.ReadyToReschedule),
-                fill.AfterBarriers(PlanBarrier.NodesReplaced),
-            ]
-            :
-            [
-                fill.AfterBarriers(PlanBarrier.Claimed, PlanBarrier.Staged, PlanBarrier.ClaimsHeld)
-                    .AfterBarriers(PlanBarrier.ServicesStopped, PlanBarrier.PresentStored)
-                    .BeforeBarriers(PlanBarrier.StateRestored),
-            ];
-    }
+        )
+            .AfterBarriers(PlanBarrier.Claimed, PlanBarrier.Staged, PlanBarrier.ClaimsHeld)
+            .AfterBarriers(PlanBarrier.ServicesStopped, PlanBarrier.PresentStored)
+            .BeforeBarriers(PlanBarrier.StateRestored);
 }

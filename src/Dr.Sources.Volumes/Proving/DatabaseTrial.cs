@@ -24,6 +24,9 @@ internal sealed class DatabaseTrial(
 
     private readonly OwnPrograms _own = new(repositories, sandbox);
 
+    /// <summary>Of fetching and replaying the last log.</summary>
+    public TimeSpan ReplayTime { get; private set; }
+
     /// <returns>The database as its restored files have shown it, and null for the verdict if they are not a database.</returns>
     /// <exception cref="DrException">The store failed, or its data is damaged.</exception>
     public async Task<(StoredDatabase Database, EngineVerdict? Verdict)> RunAsync(
@@ -74,7 +77,9 @@ internal sealed class DatabaseTrial(
             if (stored.Log is { } log)
             {
                 await using var file = File.Create(Path.Combine(folder, LogFile));
+                var startedAt = sandbox.Clock.GetTimestamp();
                 await log.WriteAsync(file, cancellationToken);
+                ReplayTime = sandbox.Clock.GetElapsedTime(startedAt);
             }
 
             var parts = PartsOf(stored).Select(part => part.Name);
@@ -232,6 +237,7 @@ internal sealed class DatabaseTrial(
             server,
             sandbox.Clock
         );
+        var startedAt = sandbox.Clock.GetTimestamp();
         if (
             stored.Log is { } log
             && await stored.Engine.Log!.ReplayAsync(restored, log.Replay, LogFile, cancellationToken)
@@ -241,6 +247,7 @@ internal sealed class DatabaseTrial(
             return failure;
         }
 
+        ReplayTime += sandbox.Clock.GetElapsedTime(startedAt);
         var verdict = await stored.Engine.Check!.RunAsync(restored, cancellationToken);
         var lacksParts = PartsOf(stored).Count < database.Parts?.Count;
         return verdict.State == SourceProofState.Failed && mayLackFiles && lacksParts

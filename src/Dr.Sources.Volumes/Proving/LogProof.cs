@@ -22,10 +22,14 @@ internal sealed class LogProof(
     IProgress<RunEvent> progress
 )
 {
+    // The time of a shorter replay is mostly that of starting its server.
+    private const long LeastMeasured = 32 << 20;
+
     private readonly StoredLogs _logs = StoredLogs.Of(source, context.Sandbox.Folder);
     private readonly TimeProvider _clock = context.Sandbox.Clock;
     private readonly List<CoveredPart> _covered = [];
     private readonly List<Finding> _findings = [];
+    private (long Bytes, double Seconds) _replayed;
 
     public async Task<ChangesReport> RunAsync(CancellationToken cancellationToken)
     {
@@ -66,7 +70,10 @@ internal sealed class LogProof(
             }
         }
 
-        return new(_covered, _findings);
+        return new(_covered, _findings)
+        {
+            LogBytesPerSecond = _replayed.Seconds > 0 ? Math.Round(_replayed.Bytes / _replayed.Seconds) : null,
+        };
     }
 
     private static Finding NotProven(StreamEnd end, string why, string hint) =>
@@ -207,7 +214,14 @@ internal sealed class LogProof(
         var programs = new EnginePrograms(context.Options, context.Programs, _clock);
         var batches = new FileBatches(repositories, context.Sandbox, programs, [], context.Options.Deadline);
         var trial = new DatabaseTrial(repositories, new(snapshots, 0), context.Sandbox, engines, programs, batches);
-        return await trial.FindObstacleAsync(stored, cancellationToken)
+        var verdict =
+            await trial.FindObstacleAsync(stored, cancellationToken)
             ?? (await trial.RunAsync(stored, isGuess: false, cancellationToken)).Verdict!;
+        if (verdict.State == SourceProofState.Compared && replay.Bytes >= LeastMeasured)
+        {
+            _replayed = (_replayed.Bytes + replay.Bytes, _replayed.Seconds + trial.ReplayTime.TotalSeconds);
+        }
+
+        return verdict;
     }
 }

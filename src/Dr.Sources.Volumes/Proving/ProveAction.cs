@@ -4,6 +4,7 @@ using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
 using Dr.Modules.Sandboxes;
+using Dr.Proofs;
 using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;
@@ -27,12 +28,16 @@ internal sealed class ProveAction(VolumeTools tools, RestoreSource.FromPoint sou
             return StepOutcome.With("the point has no volume", new VolumesObservation([], 0, 0), []);
         }
 
+        var link = new LinkMeter(clock);
         var repositories = new PointRepositories(
             tools,
             source,
             context.Plan.Inventory.RequiredVolumes.Cache,
             cancellationToken
-        );
+        )
+        {
+            Reads = link,
+        };
         var rotation = new ProofRotation(
             clock.GetUtcNow().UtcTicks / TimeSpan.TicksPerDay,
             context.Plan.Inventory.RequiredVolumes.ReadLimit
@@ -53,33 +58,85 @@ internal sealed class ProveAction(VolumeTools tools, RestoreSource.FromPoint sou
             }
         }
 
+        var observation = await ObserveAsync(repositories, listing, rotation, link, context.Folder, cancellationToken);
+        return StepOutcome.With(
+            $"part {part} of the data read, {HumanText.Count(observation.Files, "file")} restored",
+            observation with
+            {
+                CheckedPart = part,
+            },
+            []
+        );
+    }
+
+    private async Task<VolumesObservation> ObserveAsync(
+        PointRepositories repositories,
+        VolumesListing listing,
+        ProofRotation rotation,
+        LinkMeter link,
+        string folder,
+        CancellationToken cancellationToken
+    )
+    {
+        var snapshots = VolumesFacts.Of(source.Point.Manifest).Snapshots;
         var volumes = rotation.Volumes(snapshots).ToList();
+        var (files, startSeconds) = await RestoreSampleAsync(
+            repositories,
+            rotation,
+            volumes,
+            folder,
+            link,
+            cancellationToken
+        );
+        var measuring = new RestoreCosts(repositories, listing, folder, clock);
+        var costs = new List<VolumeCost>();
+        foreach (var snapshot in snapshots)
+        {
+            costs.Add(await measuring.MeasureAsync(snapshot, startSeconds, cancellationToken));
+        }
+
+        return new([.. volumes.Select(snapshot => snapshot.Volume)], files.Count, files.Sum(file => file.Size))
+        {
+            Times = new(RestoreCosts.Schedule(costs, link.BytesPerSecond ?? RestoreTimes.AssumedRate))
+            {
+                BytesPerSecond = link.BytesPerSecond,
+                IsLimited = rotation.ReadLimit is not null,
+            },
+        };
+    }
+
+    /// <returns>Also the shortest time that one volume has taken, without its transfer.</returns>
+    private async Task<(List<SnapshotFile> Files, double Seconds)> RestoreSampleAsync(
+        PointRepositories repositories,
+        ProofRotation rotation,
+        List<VolumeSnapshot> volumes,
+        string folder,
+        LinkMeter link,
+        CancellationToken cancellationToken
+    )
+    {
         var files = new List<SnapshotFile>();
+        var times = new List<TimeSpan>();
         foreach (var snapshot in volumes)
         {
             var restic = await repositories.OpenAsync(snapshot);
+            var (startedAt, busy) = (clock.GetTimestamp(), link.Busy);
             var candidates = SnapshotListing
-                .ReadAsync(restic, snapshot, [""], context.Folder, cancellationToken)
+                .ReadAsync(restic, snapshot, [""], folder, cancellationToken)
                 .Where((_, index) => rotation.IsCandidate(index, snapshot.Files));
             var sample = rotation.Files(await candidates.ToListAsync(cancellationToken));
-            var folder = Path.Combine(context.Folder, $"sample{Sandbox.Untrusted}");
-            await RestoreAsync(restic, snapshot, sample, folder, cancellationToken);
+            await RestoreAsync(
+                restic,
+                snapshot,
+                sample,
+                Path.Combine(folder, $"sample{Sandbox.Untrusted}"),
+                cancellationToken
+            );
             files.AddRange(sample);
+            times.Add(clock.GetElapsedTime(startedAt) - (link.Busy - busy));
         }
 
-        var observation = new VolumesObservation(
-            [.. volumes.Select(snapshot => snapshot.Volume)],
-            files.Count,
-            files.Sum(file => file.Size)
-        )
-        {
-            CheckedPart = part,
-        };
-        return StepOutcome.With(
-            $"part {part} of the data read, {HumanText.Count(files.Count, "file")} restored",
-            observation,
-            []
-        );
+        return (files, times.DefaultIfEmpty().Min().TotalSeconds);
     }
 
     private static async Task<Finding?> FindDamageAsync(

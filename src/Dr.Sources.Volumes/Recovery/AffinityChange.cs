@@ -7,28 +7,29 @@ using Dr.Sources.Volumes.Planning;
 
 namespace Dr.Sources.Volumes.Recovery;
 
-/// <summary>Recreates a PersistentVolume with the affinity of another node, because that field is immutable. The claim stays bound.</summary>
+/// <summary>Recreates a PersistentVolume with another node affinity, because that field is immutable. The claim stays bound.</summary>
 /// <param name="folder">Keeps the original object, from which an interrupted change continues.</param>
 internal sealed class AffinityChange(ApiClient api, string folder)
 {
-    /// <param name="spareReadyNode">Whether the volume stays if its old node is ready, which then has newer data.</param>
-    /// <returns>Why it was not changed; null if it points at the new node.</returns>
-    public async Task<string?> RunAsync(VolumeTarget target, bool spareReadyNode, CancellationToken cancellationToken)
+    /// <param name="moves">Whether it is to point at its new node.</param>
+    /// <param name="waits">Whether it is to have the <see cref="ClusterVolume.WaitingLabel"/>.</param>
+    /// <returns>False if it does not exist.</returns>
+    public async Task<bool> RunAsync(VolumeTarget target, bool moves, bool waits, CancellationToken cancellationToken)
     {
         var name = VolumeObjects.NameOf(target.Volume);
         var objects = new VolumeObjects(api, folder);
-        var hostname =
-            (await FindNodeAsync(target.Host, cancellationToken)).Label(ClusterVolume.HostnameLabel) ?? target.Host;
+        var hostname = moves
+            ? (await FindNodeAsync(target.Host, cancellationToken)).Label(ClusterVolume.HostnameLabel) ?? target.Host
+            : null;
         if (await api.FindAsync(name, cancellationToken) is { } current)
         {
-            if (new ClusterVolume(current).NamedNode == hostname)
+            var volume = new ClusterVolume(current);
+            var isInterrupted =
+                current.At("metadata", "deletionTimestamp") is not null
+                && await objects.ReadSavedAsync(name, cancellationToken) is not null;
+            if ((!moves || volume.NamedNode == hostname) && volume.IsWaiting == waits && !isInterrupted)
             {
-                return null;
-            }
-
-            if (spareReadyNode && ClusterStorage.IsReady(await FindNodeAsync(target.Node, cancellationToken)))
-            {
-                return $"its node {target.Node} is still running";
+                return true;
             }
 
             await objects.SaveAsync(name, current, cancellationToken);
@@ -37,10 +38,15 @@ internal sealed class AffinityChange(ApiClient api, string folder)
 
         if (await objects.ReadSavedAsync(name, cancellationToken) is not { } saved)
         {
-            return "it does not exist";
+            return false;
         }
 
-        await objects.CreateAsync(name, Moved(saved, target.Host, hostname), cancellationToken);
+        await objects.CreateAsync(
+            name,
+            WithWait(hostname is null ? saved : Moved(saved, target.Host, hostname), waits),
+            cancellationToken
+        );
+
         // A claim is Lost while its volume is gone. A change to it makes the controller bind it again at once.
         if (
             saved.At("spec", "claimRef") is { } owner
@@ -48,11 +54,58 @@ internal sealed class AffinityChange(ApiClient api, string folder)
             && (await api.FindAsync(claim, cancellationToken)).TextAt("spec", "volumeName") == target.Volume
         )
         {
-            await objects.AnnotateAsync(claim, new() { ["dr-restore/moved-from"] = target.Node }, cancellationToken);
-            await objects.AwaitAsync(claim, found => found.TextAt("status", "phase") != "Lost", cancellationToken);
+            var annotations = new JsonObject { [ClusterVolume.WaitingLabel] = waits ? "true" : null };
+            if (moves)
+            {
+                annotations["dr-restore/moved-from"] = target.Node;
+            }
+
+            await objects.AnnotateAsync(claim, annotations, cancellationToken);
+            await objects.AwaitAsync(
+                claim,
+                found => waits || found.TextAt("status", "phase") != "Lost",
+                cancellationToken
+            );
         }
 
-        return null;
+        return true;
+    }
+
+    /// <summary>Whether it has not moved yet, and its old node is ready. That node has newer data than the point.</summary>
+    public async Task<bool> HasSurvivedAsync(VolumeTarget target, CancellationToken cancellationToken) =>
+        await FindNodeAsync(target.Node, cancellationToken) is { } node
+        && ClusterStorage.IsReady(node)
+        && await api.FindAsync(VolumeObjects.NameOf(target.Volume), cancellationToken) is { } volume
+        && new ClusterVolume(WithWait(volume, waits: false)).Allows(node);
+
+    private static JsonObject WithWait(JsonObject volume, bool waits)
+    {
+        var terms = new JsonArray();
+        foreach (
+            var old in volume
+                .ListAt("spec", "nodeAffinity", "required", "nodeSelectorTerms")
+                .DefaultIfEmpty(new JsonObject())
+        )
+        {
+            var term = old!.DeepClone();
+            var matches = (term["matchExpressions"] ??= new JsonArray()).AsArray();
+            matches.RemoveAll(match => match.TextAt("key") == ClusterVolume.WaitingLabel);
+            if (waits)
+            {
+                matches.Add(new JsonObject { ["key"] = ClusterVolume.WaitingLabel, ["operator"] = "Exists" });
+            }
+
+            if (matches.Count + term.ListAt("matchFields").Count > 0)
+            {
+                terms.Add(term);
+            }
+        }
+
+        volume["spec"]!["nodeAffinity"] =
+            terms.Count == 0
+                ? null
+                : new JsonObject { ["required"] = new JsonObject { ["nodeSelectorTerms"] = terms } };
+        return volume;
     }
 
     private static JsonObject Moved(JsonObject volume, string node, string hostname)

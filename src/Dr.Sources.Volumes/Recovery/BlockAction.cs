@@ -12,7 +12,7 @@ namespace Dr.Sources.Volumes.Recovery;
 /// <summary>Deletes the PersistentVolume objects of lost storage. Their claims stay, and no pod of theirs starts until they are refilled.</summary>
 internal sealed class BlockAction(HostSet hosts, TargetApi api) : IStepAction
 {
-    public string Name => VolumesSteps.Block;
+    public string Name => RebuildSteps.Block;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
@@ -21,9 +21,9 @@ internal sealed class BlockAction(HostSet hosts, TargetApi api) : IStepAction
         var blocked = new List<string>();
         var findings = new List<Finding>();
         // If the user has started the nodes, pods are running already, and a driver may have given them empty volumes.
-        var hasStarted = context.Ended.ContainsKey(VolumesSteps.Mounts);
+        var hasStarted = context.Ended.ContainsKey(RebuildSteps.Mounts);
         var survivors = hasStarted
-            ? context.Facts<SurvivingMounts>(VolumesSteps.Mounts)
+            ? context.Facts<SurvivingMounts>(RebuildSteps.Mounts)
             : await new MountsAction(hosts).ReadAsync(context.Plan, cancellationToken);
         foreach (var fill in context.Plan.RequiredVolumes.Fills)
         {

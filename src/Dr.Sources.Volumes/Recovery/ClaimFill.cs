@@ -7,6 +7,7 @@ using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Restic;
+using Dr.Sources.Volumes.Transfers;
 
 namespace Dr.Sources.Volumes.Recovery;
 
@@ -26,7 +27,7 @@ internal sealed class ClaimFill
     private readonly string _record;
     private FilledVolume? _filled;
 
-    public ClaimFill(ApiClient api, StepContext context, VolumeFill fill)
+    public ClaimFill(ApiClient api, StepContext context, VolumeFill fill, VolumeTransfer? transfer = null)
     {
         var name = ClaimMounts.NameOf(context.Plan.Run, fill.Claim).Name;
         _api = api;
@@ -38,7 +39,7 @@ internal sealed class ClaimFill
         _hold = new ClaimHold(api, context, fill);
         _temporary = new TemporaryClaim(api, _objects, _mounted, fill.Claim);
         _others = new OtherRecords(api, _objects, fill.Claim);
-        _write = new ClaimWrite(api, context, fill, _hold, _pod);
+        _write = new ClaimWrite(api, context, fill, _hold, _pod, transfer);
         _record = Path.Combine(context.Folder, $"{name}.json");
     }
 
@@ -49,9 +50,6 @@ internal sealed class ClaimFill
 
     /// <summary>Whether an earlier attempt has put its files in place.</summary>
     public bool IsPlaced => Staged is null && _filled is { IsKept: false };
-
-    /// <summary>Known once it is staged.</summary>
-    public FilledVolume Result => _filled!;
 
     private bool IsHeld => Fill.Mode != FillMode.ExistingClaim;
 

@@ -6,11 +6,19 @@ using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Restic;
+using Dr.Sources.Volumes.Transfers;
 
 namespace Dr.Sources.Volumes.Recovery;
 
 /// <summary>Writes the files of a <see cref="ClaimFill"/> into the volume that its helper pod has mounted.</summary>
-internal sealed class ClaimWrite(ApiClient api, StepContext context, VolumeFill fill, ClaimHold hold, HelperPod helper)
+internal sealed class ClaimWrite(
+    ApiClient api,
+    StepContext context,
+    VolumeFill fill,
+    ClaimHold hold,
+    HelperPod helper,
+    VolumeTransfer? transfer
+)
 {
     /// <summary>Null unless it has staged the files.</summary>
     public StagedVolume? Staged { get; private set; }
@@ -62,7 +70,7 @@ internal sealed class ClaimWrite(ApiClient api, StepContext context, VolumeFill 
             );
         }
 
-        var files = new NodeVolume(context.Plan.Run, target, node.Folder, mount is not null);
+        var files = new NodeVolume(context.Plan.Run, target, node.Folder, mount is not null) { Transfer = transfer };
         var (state, refused) = await files.StageAsync(node, !fill.Replaces, cancellationToken);
         if (state == VolumeScripts.Kept)
         {

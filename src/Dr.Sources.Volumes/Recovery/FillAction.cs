@@ -10,6 +10,7 @@ using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Restic;
+using Dr.Sources.Volumes.Transfers;
 
 namespace Dr.Sources.Volumes.Recovery;
 
@@ -18,10 +19,14 @@ internal sealed class FillAction(
     VolumeTools tools,
     EngineCatalog engines,
     RestoreSource.FromPoint source,
-    TargetApi api
+    TargetApi api,
+    VolumeTransfers transfers
 ) : IStepAction
 {
     private const int VolumesAtOnce = 4;
+
+    /// <summary>By storage class, for new and for existing volumes: whether the cluster has mounted one. False after a timeout.</summary>
+    private readonly ConcurrentDictionary<(string Class, bool IsNew), bool> _mounts = new();
 
     /// <summary>For a rollback, while its application runs. The helper pods stay for the step that puts the files in place.</summary>
     public bool OnlyStages { get; init; }
@@ -41,7 +46,7 @@ internal sealed class FillAction(
         // A password that cannot be opened must fail the step before a claim is changed.
         await Task.WhenAll(volumes.Fills.Select(fill => repositories.OpenAsync(fill.Snapshot)));
         var units = UnitsOf(client, context);
-        var filled = new ConcurrentDictionary<VolumeFill, FilledVolume>();
+        var filled = new ConcurrentQueue<FilledVolume>();
         var failures = new ConcurrentDictionary<VolumeFill, DrException>();
         await EachAsync((unit, stop) => Task.WhenAll(unit.Claims.Select(claim => claim.PrepareAsync(stop))));
 
@@ -49,31 +54,45 @@ internal sealed class FillAction(
         var nodes = new TargetNodes(tools, plan.Inventory, cluster, cancellationToken);
         var placement = await PlaceAsync(client, plan, cluster, nodes, cancellationToken);
         var chosen = placement.Choose();
+        var isApplication = context.Step.Action == RebuildSteps.Application;
         await EachAsync(
             async (unit, stop) =>
             {
-                var results = await unit.RunAsync(StageAsync, OnlyStages, stop);
-                foreach (var (claim, result) in unit.Claims.Zip(results))
-                {
-                    filled[claim.Fill] = result;
-                }
+                await unit.RunAsync(StageAsync, OnlyStages, stop);
+                await (OnlyStages || isApplication ? Task.CompletedTask : ReleaseAsync(unit, stop));
             }
         );
 
+        // Its pods start when all its claims have their files.
+        if (isApplication && failures.Values.FirstOrDefault() is { } failure)
+        {
+            await Task.WhenAll(units.SelectMany(unit => unit.Claims).Select(claim => claim.CleanUpAsync()));
+            throw failure;
+        }
+
+        await (isApplication ? EachAsync(ReleaseAsync) : Task.CompletedTask);
         var outcome = OutcomeOf(
             plan,
-            new([.. filled.Values]) { Databases = [.. units.SelectMany(unit => unit.Databases)] },
+            new([.. filled]) { Databases = [.. units.SelectMany(unit => unit.Databases)] },
             failures
         );
-        return OnlyStages ? StepOutcome.Of($"{HumanText.Count(filled.Count, "volume")} staged and checked") : outcome;
+        return OnlyStages
+            ? StepOutcome.Of($"{HumanText.Count(units.Sum(unit => unit.Claims.Count), "volume")} staged and checked")
+            : outcome;
 
         async Task StageAsync(ClaimFill claim)
         {
-            RefuseStalled(claim.Fill, failures, filled.Keys);
             var node = chosen.TryGetValue(claim.Fill.Claim, out var name) ? cluster.Nodes[name] : null;
             var repository = await repositories.OpenAsync(claim.Fill.Snapshot);
-            await claim.StageAsync(nodes, repository, node, placement.ClassOf(claim.Fill.Claim), cancellationToken);
+            await InTurnAsync(
+                claim,
+                () => claim.StageAsync(nodes, repository, node, placement.ClassOf(claim.Fill.Claim), cancellationToken),
+                cancellationToken
+            );
         }
+
+        async Task ReleaseAsync(UnitFill unit, CancellationToken stop) =>
+            Array.ForEach(await Task.WhenAll(unit.Claims.Select(claim => claim.ReleaseAsync(stop))), filled.Enqueue);
 
         Task EachAsync(Func<UnitFill, CancellationToken, Task> work) =>
             ForEachAsync(units, failures, work, cancellationToken);
@@ -85,9 +104,11 @@ internal sealed class FillAction(
         return
         [
             .. from fill in volumes.Fills
-            where !volumes.IsRebuild || context.Facts<BlockedClaims>(VolumesSteps.Block).Claims.Contains(fill.Claim)
+            where !volumes.IsRebuild || context.Facts<BlockedClaims>(RebuildSteps.Block).Claims.Contains(fill.Claim)
             where !OnlyStages || volumes.WhyStagedLate(fill.Snapshot.Name) is null
-            group new ClaimFill(client, context, fill) by volumes.UnitOf(fill.Snapshot.Name) into claims
+            group new ClaimFill(client, context, fill, transfers[fill.Snapshot]) by volumes.UnitOf(
+                fill.Snapshot.Name
+            ) into claims
             select new UnitFill([.. claims], engines, source, context, tools.Clock),
         ];
     }
@@ -141,7 +162,7 @@ internal sealed class FillAction(
                 $"{HumanText.Count(filled.Volumes.Count(volume => !volume.IsKept), "volume")} filled and checked",
                 filled,
                 [
-                    .. failures.Select(failure => Failed(plan, failure.Key, failure.Value)),
+                    .. failures.Select(failure => NodeVolume.Failed(plan, failure.Key.Snapshot, failure.Value)),
                     .. filled.Volumes.SelectMany(volume => volume.OfClone),
                     .. filled.Databases.SelectMany(database => database.Findings),
                 ]
@@ -167,36 +188,33 @@ internal sealed class FillAction(
         };
     }
 
-    // If a driver does not run, each of its volumes would wait in turn.
-    private static void RefuseStalled(
-        VolumeFill fill,
-        IReadOnlyDictionary<VolumeFill, DrException> failures,
-        IEnumerable<VolumeFill> filled
-    )
+    private Task<bool> InTurnAsync(ClaimFill claim, Func<Task> stage, CancellationToken cancellationToken)
     {
-        var storageClass = FillPlanner.ClassOf(fill.Snapshot);
-        if (
-            failures.Any(failure => failure.Value.InnerException is TimeoutException && IsAlike(failure.Key))
-            && !filled.Any(IsAlike)
-        )
+        var kind = (Class: FillPlanner.ClassOf(claim.Fill.Snapshot), claim.Fill.IsNew);
+        return transfers[claim.Fill.Snapshot].InTurnAsync(TryAsync, cancellationToken);
+
+        async Task<bool> TryAsync()
         {
-            throw new DrException(
-                ErrorCode.Failed,
-                $"cannot restore the volume {fill.Claim}: it was not tried, because the cluster did not mount another volume of {storageClass}",
-                "check that the driver of that storage class runs"
-            );
+            // If a driver does not run, each of its volumes would wait in turn.
+            if (!_mounts.GetValueOrDefault(kind, true))
+            {
+                throw new DrException(
+                    ErrorCode.Failed,
+                    $"cannot restore the volume {claim.Fill.Claim}: it was not tried, because the cluster did not mount another volume of {kind.Class}",
+                    "check that the driver of that storage class runs"
+                );
+            }
+
+            try
+            {
+                await stage();
+                return _mounts[kind] = true;
+            }
+            catch (DrException exception) when (exception.InnerException is TimeoutException)
+            {
+                _mounts.TryAdd(kind, false);
+                throw;
+            }
         }
-
-        bool IsAlike(VolumeFill other) =>
-            other.IsNew == fill.IsNew && FillPlanner.ClassOf(other.Snapshot) == storageClass;
     }
-
-    private static Finding Failed(RestorePlan plan, VolumeFill fill, DrException error) =>
-        new(
-            Severity.Critical,
-            Codes.Volumes.RestoreFailed,
-            fill.Snapshot.Name,
-            error.Message,
-            $"{error.Hint}; then run `dr-restore resume {plan.Run}`"
-        );
 }

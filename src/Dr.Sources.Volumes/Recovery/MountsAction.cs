@@ -10,7 +10,7 @@ namespace Dr.Sources.Volumes.Recovery;
 /// <summary>Finds the volumes that are mounted before the restored cluster starts pods. Their storage has survived.</summary>
 internal sealed class MountsAction(HostSet hosts) : IStepAction
 {
-    public string Name => VolumesSteps.Mounts;
+    public string Name => RebuildSteps.Mounts;
 
     public bool IsPreparation => true;
 

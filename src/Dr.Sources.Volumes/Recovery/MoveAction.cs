@@ -1,5 +1,6 @@
 using Dr.Findings;
 using Dr.Infrastructure.Wording;
+using Dr.LiveCluster.Rebuild;
 using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Recovery.Running;
@@ -8,11 +9,10 @@ using Dr.Sources.Volumes.Planning;
 
 namespace Dr.Sources.Volumes.Recovery;
 
-/// <summary>Points moved volumes at their new nodes, and reports what was restored.</summary>
-/// <param name="name"><see cref="VolumesSteps.Pin"/> takes only the volumes without an affinity, and <see cref="VolumesSteps.Finish"/> all.</param>
-internal sealed class MoveAction(string name, TargetApi api) : IStepAction
+/// <summary>Points volumes at the nodes that have their files, and reports what was restored.</summary>
+internal sealed class MoveAction(TargetApi api) : IStepAction
 {
-    public string Name => name;
+    public string Name => VolumesSteps.Finish;
 
     public bool RerunOnResume => true;
 
@@ -27,21 +27,19 @@ internal sealed class MoveAction(string name, TargetApi api) : IStepAction
         var restored = volumes
             .Targets.Where(target => placed.Exists(result => result.Volumes.Contains(target.Volume)))
             .ToList();
-        var moving = restored.FindAll(target =>
-            target.Moves && (name == VolumesSteps.Finish || !target.Snapshot.IsPinned)
-        );
+        var moving = restored.FindAll(target => target.Moves);
         var findings = new List<Finding>();
-        using var client = moving.Count == 0 || !api.IsKnown ? null : await api.ConnectAsync(cancellationToken);
-        foreach (var target in moving)
+
+        // Other API servers may start only after this step.
+        var mayWait = volumes.Targets.Count > 0 && (!volumes.IsRebuild || ExpectedCluster.In(context) is not null);
+        using var client =
+            api.IsKnown && (mayWait || moving.Count > 0) ? await api.ConnectAsync(cancellationToken) : null;
+        foreach (var target in volumes.Targets)
         {
             var obstacle = client is null
                 ? "this run cannot reach the API server"
-                : await new AffinityChange(client, context.Folder).RunAsync(
-                    target,
-                    volumes.IsRebuild && target.Snapshot.IsPinned,
-                    cancellationToken
-                );
-            if (obstacle is not null)
+                : await ChangeAsync(new(client, context.Folder), target);
+            if (obstacle is not null && moving.Contains(target))
             {
                 findings.Add(NotMoved(target, obstacle));
                 restored.Remove(target);
@@ -49,9 +47,24 @@ internal sealed class MoveAction(string name, TargetApi api) : IStepAction
         }
 
         var text = $"{HumanText.Count(moving.Count - findings.Count, "volume")} moved";
-        return name == VolumesSteps.Pin
-            ? StepOutcome.Of(text)
-            : await FinishAsync(context, text, placed, restored, findings, cancellationToken);
+        return await FinishAsync(context, text, placed, restored, findings, cancellationToken);
+
+        async Task<string?> ChangeAsync(AffinityChange change, VolumeTarget target)
+        {
+            var stays =
+                volumes.IsRebuild
+                && target is { Moves: true, Snapshot.IsPinned: true }
+                && await change.HasSurvivedAsync(target, cancellationToken);
+            var exists = await change.RunAsync(
+                target,
+                moving.Contains(target) && !stays,
+                waits: false,
+                cancellationToken
+            );
+            return stays ? $"its node {target.Node} is still running"
+                : exists ? null
+                : "it does not exist";
+        }
     }
 
     private async Task<StepOutcome> FinishAsync(
@@ -148,7 +161,7 @@ internal sealed class MoveAction(string name, TargetApi api) : IStepAction
             "check the data with the application's own tools before you use it, or restore the claim from another point"
         );
 
-    private static Finding Homeless(VolumeSnapshot snapshot) =>
+    public static Finding Homeless(VolumeSnapshot snapshot) =>
         new(
             Severity.Warning,
             Codes.Volumes.NotRestored,

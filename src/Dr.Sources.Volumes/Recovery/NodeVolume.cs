@@ -1,3 +1,4 @@
+using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Recovery;
@@ -6,6 +7,7 @@ using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Restic;
+using Dr.Sources.Volumes.Transfers;
 
 namespace Dr.Sources.Volumes.Recovery;
 
@@ -18,8 +20,11 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
 
     private static readonly TimeSpan s_timeout = TimeSpan.FromDays(7);
 
-    // To remove what was restored so far.
+    // To end restic, and to remove its cache.
     private static readonly TimeSpan s_grace = TimeSpan.FromMinutes(1);
+
+    /// <summary>Null unless it shares the link with other volumes.</summary>
+    public VolumeTransfer? Transfer { get; init; }
 
     /// <summary>The first ones of each script.</summary>
     public string[] Parameters =>
@@ -30,6 +35,15 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
             Path.GetFileName(target.Snapshot.SnapshotPath),
             isKubeletMount ? "yes" : "",
         ];
+
+    public static Finding Failed(RestorePlan plan, VolumeSnapshot snapshot, DrException error) =>
+        new(
+            Severity.Critical,
+            Codes.Volumes.RestoreFailed,
+            snapshot.Name,
+            error.Message,
+            $"{error.Hint}; then run `dr-restore resume {plan.Run}`"
+        );
 
     public static IEnumerable<Finding> Lacks(VolumeSnapshot snapshot, IEnumerable<string> attributes) =>
         attributes.Select(attribute => new Finding(
@@ -69,6 +83,28 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
                 }
             }
         }
+    }
+
+    /// <summary>See <c>close-volume.sh</c>.</summary>
+    /// <returns>Also the bytes that other runs have already restored.</returns>
+    public async Task<(GateState State, long Restored)> CloseAsync(
+        IHost host,
+        bool keep,
+        bool onlySurveys,
+        CancellationToken cancellationToken
+    )
+    {
+        var ifUsed =
+            !keep ? ""
+            : target.Snapshot.Files == 0 ? "keep-empty"
+            : "keep";
+        var output = await host.RequireAsync(
+            $"prepare {target.Path} for {target.Snapshot.Name}",
+            HostCommand.Syncing(VolumeScripts.Close, [.. Parameters, onlySurveys ? "survey" : "close", ifUsed]),
+            cancellationToken
+        );
+        var words = output.Trim().Split(' ');
+        return (Enum.Parse<GateState>(words[0]), words is [_, var kib] ? long.Parse(kib, provider: null) << 10 : 0);
     }
 
     /// <returns>The directories that have the old data.</returns>
@@ -117,16 +153,22 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
     {
         // The parent is restored, because a snapshot's root has no owner or mode. The snapshot holds nothing else there.
         var from = $"{target.Snapshot.Snapshot}:{Path.GetDirectoryName(target.Snapshot.SnapshotPath)}";
+        await using var output = Transfer?.OpenOutput() ?? new("", TimeProvider.System, _ => { });
         var result = await node.RunAsync(
-            GatewayRights.Read,
+            GatewayRights.Read with
+            {
+                Reads = Transfer,
+            },
             VolumeScripts.Stage,
             [.. Parameters, from, keep ? "keep" : ""],
             s_timeout,
             s_grace,
-            cancellationToken
+            cancellationToken,
+            output
         );
+        var lines = HostSet.WithoutLogin(output.Kept).Split('\n').Where(line => !line.StartsWith('{'));
         return result.Succeeded
-            ? result.Output.Trim()
+            ? string.Join('\n', lines)
             : throw new HostException(
                 $"cannot restore the volume {target.Snapshot.Name} on {target.Host}: {ResticOutput.Reason(result)}",
                 (

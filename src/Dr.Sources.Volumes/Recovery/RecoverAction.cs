@@ -14,7 +14,7 @@ namespace Dr.Sources.Volumes.Recovery;
 internal sealed class RecoverAction(
     VolumeTools tools,
     EngineCatalog engines,
-    HostSet hosts,
+    HostRestics restics,
     RestoreSource.FromPoint source
 ) : IStepAction
 {
@@ -29,7 +29,7 @@ internal sealed class RecoverAction(
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var plan = context.Plan;
-        var repositories = new PointRepositories(tools, source, null, cancellationToken);
+
         var staged = plan.RequiredVolumes.Targets.Where(target => IsStaged(context, target));
         var results = new ConcurrentBag<IReadOnlyList<RecoveryResult>>();
         await Parallel.ForEachAsync(
@@ -40,14 +40,8 @@ internal sealed class RecoverAction(
                 var volumes = new Dictionary<string, StagedVolume>();
                 foreach (var target in targets)
                 {
-                    var folder = plan.Inventory.Host(target.Host).Directory;
-                    var node = new NodeRestic(
-                        hosts[target.Host],
-                        folder,
-                        await repositories.OpenAsync(target.Snapshot),
-                        tools.Random
-                    );
-                    volumes[target.Snapshot.Name] = new(node, new NodeVolume(plan.Run, target, folder));
+                    var node = await restics.OpenAsync(target, cancellationToken);
+                    volumes[target.Snapshot.Name] = new(node, new NodeVolume(plan.Run, target, node.Folder));
                 }
 
                 results.Add(

@@ -5,12 +5,12 @@ using Dr.Modules.Restores;
 using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Restic;
+using Dr.Sources.Volumes.Transfers;
 
 namespace Dr.Sources.Volumes.Recovery;
 
 /// <summary>Restores the volumes of one host into directories beside them, and verifies the files. Changes no volume.</summary>
-internal sealed class StageAction(VolumeTools tools, HostSet hosts, RestoreSource.FromPoint source, TargetCheck check)
-    : IStepAction
+internal sealed class StageAction(HostRestics restics, VolumeTransfers transfers, TargetCheck check) : IStepAction
 {
     public string Name => VolumesSteps.Stage;
 
@@ -21,50 +21,20 @@ internal sealed class StageAction(VolumeTools tools, HostSet hosts, RestoreSourc
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var plan = context.Plan;
-        var entry = context.Plan.Inventory.Host(context.Step.Host!);
-        var repositories = new PointRepositories(tools, source, null, cancellationToken);
-        var states = new Dictionary<string, string>();
-        var findings = new List<Finding>();
-        var installing = ResticInstallation.RunAsync(tools, hosts[entry.Name], entry.Directory, cancellationToken);
-        foreach (var target in plan.RequiredVolumes.Targets.Where(target => target.Host == entry.Name))
-        {
-            try
-            {
-                await installing;
-                var node = new NodeRestic(
-                    hosts[entry.Name],
-                    entry.Directory,
-                    await repositories.OpenAsync(target.Snapshot),
-                    tools.Random
-                );
-                context.Report($"{target.Snapshot.Name}, {HumanText.Size(target.Snapshot.Bytes)}");
-                (states[target.Volume], var refused) = await new NodeVolume(
-                    plan.Run,
-                    target,
-                    entry.Directory
-                ).StageAsync(node, plan.RequiredVolumes.KeepsExisting(target), cancellationToken);
-                findings.AddRange(NodeVolume.Lacks(target.Snapshot, refused));
-            }
-            // The rest of the cluster is restored if the pod cannot start without its data: its volume is not moved, or its node is down.
-            catch (HostException exception)
-                when (plan.RequiredVolumes.IsRebuild
-                    && (
-                        target is { Moves: true, Snapshot.IsPinned: true } || (entry.IsSpare && exception.IsUnreachable)
-                    )
-                )
-            {
-                findings.Add(
-                    new Finding(
-                        Severity.Critical,
-                        Codes.Volumes.RestoreFailed,
-                        target.Snapshot.Name,
-                        exception.Message,
-                        $"{exception.Hint}; then run `dr-restore resume {plan.Run}`"
-                    )
-                );
-            }
-        }
+        var targets = plan.RequiredVolumes.Targets.Where(target => target.Host == context.Step.Host).ToList();
+        var staging = Task.WhenAll(targets.Select(target => StageAsync(context, target, cancellationToken)));
 
+        // The step of an application reports the bytes of all its hosts.
+        var results = await (
+            context.Step.Action == Name
+                ? transfers.FollowAsync(context, targets.Select(target => target.Snapshot), staging)
+                : staging
+        );
+        var states = targets
+            .Zip(results)
+            .Where(pair => pair.Second.State is not null)
+            .ToDictionary(pair => pair.First.Volume, pair => pair.Second.State!);
+        var findings = results.SelectMany(result => result.Findings).ToList();
         var staged = new StagedVolumes(states);
         findings.AddRange(
             await check.RunAsync(plan.RequiredVolumes, staged.Pending(plan.RequiredVolumes), cancellationToken)
@@ -74,6 +44,41 @@ internal sealed class StageAction(VolumeTools tools, HostSet hosts, RestoreSourc
             staged,
             findings
         );
+    }
+
+    /// <returns>No state if the run continues without the volume.</returns>
+    private async Task<(string? State, IEnumerable<Finding> Findings)> StageAsync(
+        StepContext context,
+        VolumeTarget target,
+        CancellationToken cancellationToken
+    )
+    {
+        var plan = context.Plan;
+        var entry = plan.Inventory.Host(target.Host);
+        var transfer = transfers[target.Snapshot];
+        try
+        {
+            var node = await restics.OpenAsync(target, cancellationToken);
+            var volume = new NodeVolume(plan.Run, target, entry.Directory) { Transfer = transfer };
+            var (state, refused) = await transfer.InTurnAsync(
+                () => volume.StageAsync(node, plan.RequiredVolumes.KeepsExisting(target), cancellationToken),
+                cancellationToken
+            );
+            return (state, NodeVolume.Lacks(target.Snapshot, refused));
+        }
+        // In the plan of an earlier release, the cluster waits for this step. It is restored if the pod cannot start without its data.
+        catch (HostException exception)
+            when (plan.RequiredVolumes.IsRebuild
+                && context.Step.Action == Name
+                && (target is { Moves: true, Snapshot.IsPinned: true } || (entry.IsSpare && exception.IsUnreachable))
+            )
+        {
+            return (null, [NodeVolume.Failed(plan, target.Snapshot, exception)]);
+        }
+        finally
+        {
+            transfer.CancelReservation();
+        }
     }
 }
 

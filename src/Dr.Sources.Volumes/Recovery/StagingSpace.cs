@@ -1,5 +1,6 @@
 using System.Globalization;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
 using Dr.Sources.Volumes.Format;
@@ -22,6 +23,9 @@ internal sealed class StagingSpace
 
     private readonly Dictionary<(string Host, string Device), List<VolumeSnapshot>> _staged = [];
 
+    /// <summary>No application runs yet, so the files may fill a disk as they did before.</summary>
+    public bool IsUnused { get; init; }
+
     /// <exception cref="DrException">It does not fit together with those that were added before.</exception>
     public async Task AddAsync(VolumeSnapshot snapshot, IHost host, string path, CancellationToken cancellationToken)
     {
@@ -35,23 +39,28 @@ internal sealed class StagingSpace
         _staged[(host.Name, disk.Device)] = all;
         if (FindShortage(disk, all.Sum(each => each.Bytes), all.Sum(each => each.Files)) is { } shortage)
         {
+            var names = string.Join(", ", all.Select(each => each.Name));
             throw new DrException(
                 ErrorCode.Failed,
-                $"cannot stage {string.Join(", ", all.Select(each => each.Name))} beside the present files: the file system of {path} on {host.Name} {shortage}",
-                "enlarge it, or free space there; earlier restores keep old files in PATH.before-RUN or PATH/.dr-before-RUN"
+                $"cannot {(IsUnused ? $"restore {names}" : $"stage {names} beside the present files")}: the file system of {path} on {host.Name} {shortage}",
+                IsUnused
+                    ? $"mount or enlarge its disk, or change volumes.nodes or volumes.exclude in the inventory; for sparse or compressed files, add `--accept {Codes.Host.DiskSmall}@{host.Name}`"
+                    : "enlarge it, or free space there; earlier restores keep old files in PATH.before-RUN or PATH/.dr-before-RUN"
             );
         }
     }
 
-    private static string? FindShortage(FileSystemSize disk, long bytes, long files)
+    private string? FindShortage(FileSystemSize disk, long bytes, long files)
     {
-        var needed = bytes + (files * BytesPerFile) + (bytes / 10) + (long)Math.Min(disk.Bytes / 20, MaxReserve);
+        var needed = IsUnused
+            ? bytes + (files * BytesPerFile / 2)
+            : bytes + (files * BytesPerFile) + (bytes / 10) + (long)Math.Min(disk.Bytes / 20, MaxReserve);
         if (disk.Bytes > 0 && disk.FreeBytes < needed)
         {
             return $"has {HumanText.Size((long)disk.FreeBytes)} free, and needs {HumanText.Size(needed)}";
         }
 
-        var inodes = files + (files / 10);
+        var inodes = IsUnused ? files : files + (files / 10);
         return disk.Inodes > 0 && disk.FreeInodes >= 0 && disk.FreeInodes < inodes
             ? $"has {disk.FreeInodes} free inodes, and needs {inodes}"
             : null;

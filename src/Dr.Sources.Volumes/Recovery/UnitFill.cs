@@ -24,11 +24,7 @@ internal sealed class UnitFill(
 
     /// <param name="stage">Calls <see cref="ClaimFill.StageAsync"/>.</param>
     /// <exception cref="DrException">A claim has not got its files.</exception>
-    public async Task<FilledVolume[]> RunAsync(
-        Func<ClaimFill, Task> stage,
-        bool onlyStages,
-        CancellationToken cancellationToken
-    )
+    public async Task RunAsync(Func<ClaimFill, Task> stage, bool onlyStages, CancellationToken cancellationToken)
     {
         try
         {
@@ -47,7 +43,7 @@ internal sealed class UnitFill(
             );
             if (onlyStages)
             {
-                return [.. claims.Select(claim => claim.Result)];
+                return;
             }
 
             // A pod may have started meanwhile, and then no member is replaced.
@@ -62,7 +58,5 @@ internal sealed class UnitFill(
             await Task.WhenAll(claims.Select(claim => claim.CleanUpAsync()));
             throw;
         }
-
-        return await Task.WhenAll(claims.Select(claim => claim.ReleaseAsync(cancellationToken)));
     }
 }

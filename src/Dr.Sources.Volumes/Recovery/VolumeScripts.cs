@@ -21,6 +21,8 @@ internal static class VolumeScripts
 
     public static readonly string Stage = Places + EmbeddedScript.Read(typeof(VolumeScripts), "stage-volume.sh");
 
+    public static readonly string Close = Places + EmbeddedScript.Read(typeof(VolumeScripts), "close-volume.sh");
+
     public static readonly string Discard = Places + "rm -rf -- \"$stage\"";
 
     public static readonly string Recovery = Places + EmbeddedScript.Read(typeof(VolumeScripts), "recovery-state.sh");

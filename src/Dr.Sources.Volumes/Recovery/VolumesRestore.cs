@@ -103,6 +103,14 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
             );
         }
 
+        if (plan.Volumes is { IsRebuild: true })
+        {
+            return await new RebuildPlanner(HostSet.Of(inventory, setup.Clock), ApiOf(inventory)).CompleteAsync(
+                plan,
+                cancellationToken
+            );
+        }
+
         return plan.Volumes is { } planned
             ? plan.With([.. VolumesPlanner.Decisions(plan, planned)], [.. VolumesSteps.For(plan, planned)])
             : plan;
@@ -110,31 +118,8 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
         IReadOnlyList<VolumeSnapshot> Chosen() => VolumeSelection.Choose(inventory.RequiredVolumes, captured);
     }
 
-    public IReadOnlyList<IStepAction> Actions(RestorePlan plan, RestoreSource source)
-    {
-        var hosts = HostSet.Of(plan.Inventory, setup.Clock);
-        var point = (RestoreSource.FromPoint)source;
-        var api = ApiOf(plan.Inventory);
-        var backup = new RollbackBackup(tools, setup, api);
-        return
-        [
-            new StageAction(tools, hosts, point, CheckOf(plan.Inventory, point, plan.Inventory.Rollback)),
-            new PlaceAction(hosts, CheckOf(plan.Inventory, point, beforeStop: null)),
-            new MountsAction(hosts),
-            new BlockAction(hosts, api),
-            new RecoverAction(tools, engines, hosts, point),
-            new FillAction(tools, engines, point, api),
-            new FillAction(tools, engines, point, api) { OnlyStages = true },
-            new DiscardAction(tools, setup, api),
-            new PrestoreAction(backup, api),
-            new StoreAction(backup, hosts, api),
-            new BackupAction(backup),
-            new DatabasesAction(tools, engines, api),
-            new MoveAction(VolumesSteps.Pin, api),
-            new MoveAction(VolumesSteps.Finish, api),
-            new ProveAction(tools, point, setup.Clock),
-        ];
-    }
+    public IReadOnlyList<IStepAction> Actions(RestorePlan plan, RestoreSource source) =>
+        new VolumeActions(tools, engines, setup, plan, (RestoreSource.FromPoint)source).List();
 
     public RestoreReport Observe(RestoreReport report, RestorePlan plan, IReadOnlyList<JournalEntry> entries)
     {
@@ -142,7 +127,10 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
             entries.FactsOf<VolumesObservation>(VolumesSteps.Finish)
             ?? entries.FactsOf<VolumesObservation>(VolumesSteps.Prove);
         var databases = entries.FactsOf<DatabaseObservations>(VolumesSteps.Databases)?.Databases;
-        return report with { Volumes = volumes is null ? null : volumes with { Databases = databases } };
+        return SummaryAction.AddTimes(report, plan, entries) with
+        {
+            Volumes = volumes is null ? null : volumes with { Databases = databases ?? volumes.Databases },
+        };
     }
 
     public IEnumerable<RestoreItem> Items(RestorePlan plan, RestoreSource source) =>
@@ -155,12 +143,6 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
 
     private TargetApi ApiOf(Inventory inventory) => new(inventory, setup);
 
-    private TargetCheck CheckOf(Inventory inventory, RestoreSource.FromPoint point, Rollback? beforeStop) =>
-        new(HostSet.Of(inventory, setup.Clock), ApiOf(inventory), VolumesFacts.Of(point.Point.Manifest).Snapshots)
-        {
-            BeforeStop = beforeStop,
-        };
-
     private async Task<RestorePlan> AddCheckedAsync(
         RestorePlan plan,
         VolumesRestorePlan volumes,
@@ -169,7 +151,11 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
     )
     {
         var inventory = plan.Inventory;
-        volumes = await CheckTargetsAsync(volumes, CheckOf(inventory, point, inventory.Rollback), cancellationToken);
+        volumes = await CheckTargetsAsync(
+            volumes,
+            new VolumeActions(tools, engines, setup, plan, point).CheckOf(inventory.Rollback),
+            cancellationToken
+        );
         await RequireMeansAsync(inventory, volumes, cancellationToken);
         return plan with
         {

@@ -52,6 +52,12 @@ place_in_mount() {
 }
 
 place_directory() {
+  # One process replaces the link of close-volume.sh. If a kubelet creates the directory between its two renames, the second replaces that.
+  if [ -L "$path" ]; then
+    mv -T --backup=simple --suffix=".closed-$run" -- "$new" "$path"
+    rm -f "$path.closed-$run"
+    return
+  fi
   if [ -e "$path" ] && ! rmdir "$path" 2>/dev/null; then
     mv -T -- "$path" "$old"
   fi
@@ -63,6 +69,7 @@ if [ ! -e "$marker" ]; then
     echo "the restored files are no longer in $stage" >&2
     exit 1
   fi
+  refuse_new_data
   true >"$stage/placing"
   if [ -n "$mounted" ]; then
     place_in_mount

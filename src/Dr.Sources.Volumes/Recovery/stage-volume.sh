@@ -2,21 +2,13 @@
 # Follows stock-restic.sh and volume-places.sh. Restores the files of a volume into $stage, and verifies them. It can be killed and repeated.
 # $1: SNAPSHOT:PARENT, the directory of the snapshot that holds the volume
 # $2: `keep` to leave a volume that holds data
-# Prints `placed`, `staged` or `kept`, and then the extended attributes that could not be set.
+# Prints restic's progress as JSON, then `placed`, `staged` or `kept`, and then the extended attributes that could not be set.
 # shellcheck disable=SC2154 # the variables come from the scripts in front
 source=$1 if_used=$2
 
-# What cannot be searched counts as data.
-has_data() {
-  [ -e "$path" ] || return 1
-  [ -d "$path" ] || return 0
-  found=$(first_file "$path") || return 0
-  [ -n "$found" ]
-}
-
 # refused PATTERN: the attributes in restic's errors for the calls xattr.LSet or xattr.LRemove.
 refused() {
-  sed -n "s/.*: xattr\.L$1 .* \([A-Za-z0-9_.-]*\): [a-z /]*\$/\2/p" "$work/errors" | sort -u
+  sed -n "s/.*xattr\.L$1 .* \([A-Za-z0-9_.-]*\): [a-z /]*\"},.*/\2/p" "$work/errors" | sort -u
 }
 
 give_up() {
@@ -33,19 +25,11 @@ if [ -e "$stage/staged" ]; then
   cat "$stage/staged"
   exit
 fi
-if [ "$if_used" = keep ] && has_data; then
+refuse_new_data
+if [ "$if_used" = keep ] && { [ -e "$marker.kept" ] || has_data; }; then
   rm -rf "$stage"
   echo kept
   exit
-fi
-
-# What other runs have left unfinished takes the claim's space.
-if [ -n "$kubelet" ]; then
-  for other in "$path"/.dr-restore-*; do
-    if [ ! -e "$other/staged" ] && [ "$other" != "$stage" ]; then
-      rm -rf "$other"
-    fi
-  done
 fi
 
 (
@@ -57,11 +41,23 @@ fi
   [ -z "$mounted" ] || chmod 755 "$stage" || true
 ) || exit 1
 
+# restic compares the files that it finds, and fetches only what they lack. It would not separate the hard links of another snapshot.
+# An application that may write beside the stage cannot create a directory that belongs to this account.
+take_over() {
+  if [ "$(stat -c %u "$1")" = "$(id -u)" ] && [ ! -L "$1/files" ] && find "$1/files" ! -type d -links +1 -delete; then
+    mv -T -- "$1/files" "$stage/files"
+  fi
+  rm -rf "$1"
+}
+each_unfinished_stage take_over 2>/dev/null
+
 # restic fails if it cannot set an attribute, or cannot remove one that the file system adds, such as system.nfs4_acl. It is then run
 # again without that attribute, which reads the restored files instead of the repository.
 set -- "$source"
 lacking=
-until stock restore "$@" --target "$stage/files" --delete --sparse --verify >/dev/null 2>"$work/errors"; do
+export RESTIC_PROGRESS_FPS=1
+# A request waits at the gateway for as long as other volumes go first.
+until stock restore "$@" --target "$stage/files" --delete --sparse --verify --json --no-lock --stuck-request-timeout 168h 2>"$work/errors"; do
   count=$#
   lacking="$lacking $(refused '\(Set\)')"
   for attribute in $(refused '\(Set\|Remove\)'); do
@@ -70,7 +66,9 @@ until stock restore "$@" --target "$stage/files" --delete --sparse --verify >/de
   if [ $# -eq $count ] || [ $# -gt 20 ]; then
     # shellcheck disable=SC2016 # $p is sed's: the last line
     sed -n '1p; $p' "$work/errors" >&2
-    give_up
+    # The files stay for the next attempt, unless other volumes need the space.
+    ! grep -qE 'no space left|quota exceeded' "$work/errors" || give_up
+    exit 1
   fi
 done
 

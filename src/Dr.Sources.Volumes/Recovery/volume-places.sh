@@ -10,8 +10,8 @@
 path=$(readlink -m -- "$1") run=$2 marker=$3 name=$4 kubelet=$5
 shift 5
 
-if [ "$path" = / ]; then
-  echo 'the volume is the root directory' >&2
+if [ "${path:-/}" = / ]; then
+  echo 'the volume is the root directory, or its path cannot be resolved' >&2
   exit 1
 fi
 
@@ -30,3 +30,28 @@ else
   exit 1
 fi
 new="$stage/files/$name"
+
+# What cannot be searched counts as data.
+has_data() {
+  [ -e "$path" ] || return 1
+  [ -d "$path" ] || return 0
+  found=$(first_file "$path") || return 0
+  [ -n "$found" ]
+}
+
+# Files in a volume that close-volume.sh has found empty have not survived, and an application may be using them.
+refuse_new_data() {
+  if [ -e "$marker.empty" ] && [ ! -e "$stage/placing" ] && has_data; then
+    echo "$path was empty when this run began, and has other files now; stop its pods, and move these files away" >&2
+    exit 1
+  fi
+}
+
+# each_unfinished_stage COMMAND...: runs it with each directory in which another run has begun to restore this volume.
+each_unfinished_stage() {
+  for other in "${stage%%"$run"*}"run-????????T??????Z-??????"${stage#*"$run"}"; do
+    if [ -d "$other" ] && [ ! -L "$other" ] && [ ! -e "$other/staged" ] && [ "$other" != "$stage" ]; then
+      "$@" "$other"
+    fi
+  done
+}

@@ -13,7 +13,7 @@ internal sealed class BackupSession(
     string restic,
     string work,
     RepositoryAccess access,
-    BackupOutput output
+    ResticProgress output
 )
 {
     /// <summary>One restic must leave some of the writer's uploads to the others.</summary>
@@ -21,7 +21,7 @@ internal sealed class BackupSession(
 
     public NodeSession Node => node;
 
-    /// <inheritdoc cref="BackupOutput.Listed"/>
+    /// <inheritdoc cref="ResticProgress.Listed"/>
     public void Listed(long bytes) => output.Listed(bytes);
 
     /// <param name="directory">In which restic runs.</param>

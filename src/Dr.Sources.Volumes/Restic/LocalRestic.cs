@@ -23,6 +23,9 @@ internal sealed class LocalRestic(VolumeTools tools, string program, ResticFiles
     /// <remarks>Without a cache, restic makes one request for each directory.</remarks>
     public string? Cache { get; init; }
 
+    /// <inheritdoc cref="GatewayRights.Reads"/>
+    public IPackReads? Reads { get; init; }
+
     /// <inheritdoc cref="ResticReader.OpenAsync"/>
     public async Task<ResticReader> ReaderAsync(CancellationToken cancellationToken) =>
         _reader ??= await ResticReader.OpenAsync(this, tools.Random, cancellationToken);
@@ -34,7 +37,7 @@ internal sealed class LocalRestic(VolumeTools tools, string program, ResticFiles
         IReadOnlyList<string> arguments,
         Stream? output,
         CancellationToken cancellationToken
-    ) => RunAsync(GatewayRights.Read, ["--no-lock", .. arguments], output, cancellationToken);
+    ) => RunAsync(GatewayRights.Read with { Reads = Reads }, ["--no-lock", .. arguments], output, cancellationToken);
 
     /// <exception cref="DrException">The store failed.</exception>
     public Task<HostResult> WriteAsync(

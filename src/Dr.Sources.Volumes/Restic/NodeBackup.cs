@@ -51,7 +51,7 @@ internal sealed record NodeBackup(
         async Task<T> RunSessionAsync(RepositoryAccess access)
         {
             await using var node = Program.Start(OptionsFor(access, ending));
-            await using var output = new BackupOutput(step, Tools.Clock, Advanced);
+            await using var output = new ResticProgress(step, Tools.Clock, Advanced);
             var work = await node.RequestAsync(new CreateWorkDirectory($"{Restic.Folder}/restic."), stop.Token);
             return await run(new BackupSession(node, $"{Restic.Folder}/restic", work.Path, access, output), stop.Token);
         }

@@ -1,3 +1,4 @@
+using System.Text;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
 using Dr.Randomness;
@@ -27,6 +28,7 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
 
     /// <summary>Runs a script in which <c>stock ARGUMENT…</c> calls restic, and <c>$work</c> is a private folder.</summary>
     /// <param name="grace">How long the script needs to finish after restic was killed.</param>
+    /// <param name="output">See <see cref="HostCommand.Pipes"/>; null to return the output.</param>
     /// <inheritdoc cref="WithGatewayAsync"/>
     public Task<HostResult> RunAsync(
         GatewayRights rights,
@@ -34,19 +36,22 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
         IReadOnlyList<string> parameters,
         TimeSpan timeout,
         TimeSpan grace,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        Stream? output = null
     )
     {
         return WithGatewayAsync(rights, RunScriptAsync);
 
         async Task<HostResult> RunScriptAsync(RepositoryAccess access)
         {
+            var secrets = $"{access.Password}\n{access.Token}\n";
             var command = HostCommand.Shell(
                 s_prelude + script,
                 [folder, access.Url, ResticGateway.User, .. parameters]
             ) with
             {
-                Input = $"{access.Password}\n{access.Token}\n",
+                Input = secrets,
+                Pipes = output is null ? null : (new MemoryStream(Encoding.UTF8.GetBytes(secrets)), output),
                 OutputLimit = OutputLimit,
                 Forward = access.Forward,
                 Timeout = timeout,

@@ -19,6 +19,9 @@ internal sealed class PointRepositories(
     private readonly Lazy<Task<string>> _password = new(() => ResticPassword.OpenAsync(source, cancellationToken));
     private readonly ConcurrentDictionary<string, LocalRestic> _opened = new();
 
+    /// <inheritdoc cref="GatewayRights.Reads"/>
+    public IPackReads? Reads { get; init; }
+
     /// <exception cref="DrException">restic is missing, or the password cannot be opened.</exception>
     public async Task<LocalRestic> OpenAsync(VolumeSnapshot snapshot)
     {
@@ -29,7 +32,7 @@ internal sealed class PointRepositories(
         var files = new ResticFiles(source.Reader.Store, source.Reader.Layout, snapshot.Repository);
         return _opened.GetOrAdd(
             snapshot.Repository,
-            new LocalRestic(tools, program, files, password) { Cache = cache }
+            new LocalRestic(tools, program, files, password) { Cache = cache, Reads = Reads }
         );
     }
 }

@@ -33,6 +33,8 @@ internal sealed class KubeadmSite : IAsyncDisposable
             ["DR_LAB"] = _name,
             ["PATH"] =
                 $"{File("bin")}:{EtcdVersion.V35.Folder}:{(HasApiServer ? $"{Path.GetDirectoryName(KubernetesVersion.V134.Binary("kube-apiserver"))}:" : "")}{Path.GetDirectoryName(StockTools.Restic)}:{System.Environment.GetEnvironmentVariable("PATH")}",
+            ["AWS_ACCESS_KEY_ID"] = "lab-bucket",
+            ["AWS_SECRET_ACCESS_KEY"] = "lab-bucket",
             ["XDG_STATE_HOME"] = File("state"),
             ["XDG_RUNTIME_DIR"] = $"{Lab.Labs}/{_name}/ssh",
         };

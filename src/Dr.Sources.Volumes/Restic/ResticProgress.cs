@@ -5,19 +5,16 @@ using Dr.Runs;
 
 namespace Dr.Sources.Volumes.Restic;
 
-/// <summary>Reads the output of <c>restic backup</c> as it comes. It reports the progress, and keeps the other lines.</summary>
-/// <param name="advanced">Called whenever the backup shows progress.</param>
-internal sealed class BackupOutput(string step, TimeProvider clock, Action<RunEvent> advanced) : ForwardStream
+/// <summary>Reads the output of <c>restic backup</c> or <c>restore</c> as it comes. It reports the progress, and keeps the other lines.</summary>
+/// <param name="advanced">Called whenever it shows progress.</param>
+internal sealed class ResticProgress(string step, TimeProvider clock, Action<RunEvent> advanced) : ForwardStream
 {
     // Apart from its status, restic prints only its summary here.
     private const int MaxKept = 1 << 20;
 
-    // restic reads in bursts of several packs, and unchanged files count as read at once.
-    private static readonly TimeSpan s_rateWindow = TimeSpan.FromMinutes(2);
-
     private readonly List<byte> _line = [];
     private readonly StringBuilder _kept = new();
-    private readonly Queue<(long Timestamp, long Bytes)> _samples = new();
+    private readonly RecentRate _rate = new(clock);
     private (long Files, long Bytes) _done;
     private long? _total;
 
@@ -52,7 +49,10 @@ internal sealed class BackupOutput(string step, TimeProvider clock, Action<RunEv
     {
         if (ResticOutput.Parse(line) is { } status && status.TextAt("message_type") == "status")
         {
-            Advance(((long?)status["files_done"] ?? 0, (long?)status["bytes_done"] ?? 0));
+            var bytes =
+                ((long?)(status["bytes_done"] ?? status["bytes_restored"]) ?? 0)
+                + ((long?)status["bytes_skipped"] ?? 0);
+            Advance(((long?)status["files_done"] ?? 0, bytes));
             return;
         }
 
@@ -71,18 +71,10 @@ internal sealed class BackupOutput(string step, TimeProvider clock, Action<RunEv
         }
 
         _done = done;
-        _samples.Enqueue((clock.GetTimestamp(), done.Bytes));
-        while (_samples.Count > 2 && clock.GetElapsedTime(_samples.Peek().Timestamp) > s_rateWindow)
-        {
-            _samples.Dequeue();
-        }
-
-        var (since, before) = _samples.Peek();
-        var seconds = clock.GetElapsedTime(since).TotalSeconds;
         advanced(
             new RunEvent(step, RunEventKind.Progressed, "", done.Bytes, _total)
             {
-                BytesPerSecond = seconds < 1 ? null : (long)((done.Bytes - before) / seconds),
+                BytesPerSecond = _rate.Add(done.Bytes),
             }
         );
     }

@@ -1,0 +1,74 @@
+using Dr.Errors;
+using Dr.Findings;
+using Dr.Infrastructure.Hosts;
+using Dr.Recovery;
+using Dr.Sources.Volumes.Planning;
+
+namespace Dr.Sources.Volumes.Recovery;
+
+/// <summary>Checks the nodes of a rebuild for room, and adds the steps of its applications. Changes nothing.</summary>
+internal sealed class RebuildPlanner(HostSet hosts, TargetApi api)
+{
+    /// <exception cref="DrException">The files do not fit.</exception>
+    public async Task<RestorePlan> CompleteAsync(RestorePlan plan, CancellationToken cancellationToken)
+    {
+        var volumes = plan.RequiredVolumes;
+        var spaces = plan.Inventory.Hosts.ToDictionary(host => host.Name, _ => new StagingSpace { IsUnused = true });
+        var gates = await VolumeGates.ReadAsync(plan, SurveyAsync);
+        var unknown = plan.Inventory.RequiredVolumes.Order.Except(
+            volumes.Snapshots().Select(snapshot => snapshot.Application())
+        );
+        return plan.With(
+            [
+                .. VolumesPlanner.Decisions(plan, volumes),
+                .. unknown.Select(name => new Decision(
+                    $"application {name}",
+                    "IGNORED in volumes.order",
+                    "this run restores no volume of such a namespace"
+                )),
+                .. gates.Unguarded(plan, api.IsKnown).DistinctBy(target => target.Snapshot.Application()).Select(Early),
+            ],
+            [.. RebuildSteps.For(plan, volumes)]
+        );
+
+        async Task<GateState> SurveyAsync(VolumeTarget target, NodeVolume volume)
+        {
+            var host = hosts[target.Host];
+            var (state, restored) = await volume.CloseAsync(
+                host,
+                volumes.KeepsExisting(target),
+                onlySurveys: true,
+                cancellationToken
+            );
+            if (
+                state != GateState.Filled
+                && !plan.Accepted.Intersect([Codes.Host.DiskSmall, $"{Codes.Host.DiskSmall}@{host.Name}"]).Any()
+            )
+            {
+                // A database replays its log beside its files.
+                var log = volumes
+                    .Databases.Where(database => database.First.Name == target.Snapshot.Name)
+                    .Sum(database => database.Log?.Replay?.Bytes ?? 0);
+                await spaces[host.Name]
+                    .AddAsync(
+                        target.Snapshot with
+                        {
+                            Bytes = target.Snapshot.Bytes + log - restored,
+                        },
+                        host,
+                        target.Path,
+                        cancellationToken
+                    );
+            }
+
+            return state;
+        }
+    }
+
+    private static Decision Early(VolumeTarget target) =>
+        new(
+            $"application {target.Snapshot.Application()}",
+            "DELAYS the control plane until it has its files",
+            $"Dr cannot keep a pod from {target.Path} on {target.Host}; see \"With the cluster\" in docs/reference/volumes.md"
+        );
+}

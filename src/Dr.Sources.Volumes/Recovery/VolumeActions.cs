@@ -1,0 +1,65 @@
+using Dr.Infrastructure.Hosts;
+using Dr.Modules.Restores;
+using Dr.Recovery;
+using Dr.Recovery.Running;
+using Dr.Sources.Volumes.Databases;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Proving;
+using Dr.Sources.Volumes.Restic;
+using Dr.Sources.Volumes.Transfers;
+
+namespace Dr.Sources.Volumes.Recovery;
+
+/// <summary>Creates the actions of one run, with what they share.</summary>
+internal sealed class VolumeActions(
+    VolumeTools tools,
+    EngineCatalog engines,
+    RestoreSetup setup,
+    RestorePlan plan,
+    RestoreSource.FromPoint point
+)
+{
+    private readonly HostSet _hosts = HostSet.Of(plan.Inventory, setup.Clock);
+    private readonly TargetApi _api = new(plan.Inventory, setup);
+    private readonly HostRestics _restics = new(tools, plan.Inventory, point);
+
+    public IReadOnlyList<IStepAction> List()
+    {
+        var files = FilesOf(plan);
+        var databases = new DatabasesAction(tools, engines, _api);
+        var backup = new RollbackBackup(tools, setup, _api);
+        return
+        [
+            .. files.Actions,
+            databases,
+            new CloseAction(_hosts, _api, FilesOf),
+            new PinAction(_api),
+            new MountsAction(_hosts),
+            new BlockAction(_hosts, _api),
+            new ApplicationAction(files, databases, _api, setup.Clock),
+            new SummaryAction(),
+            new FillAction(tools, engines, point, _api, files.Transfers) { OnlyStages = true },
+            new DiscardAction(tools, setup, _api),
+            new PrestoreAction(backup, _api),
+            new StoreAction(backup, _hosts, _api),
+            new BackupAction(backup),
+            new ProveAction(tools, point, setup.Clock),
+        ];
+    }
+
+    public TargetCheck CheckOf(Rollback? beforeStop) =>
+        new(_hosts, _api, VolumesFacts.Of(point.Point.Manifest).Snapshots) { BeforeStop = beforeStop };
+
+    private ApplicationFiles FilesOf(RestorePlan part)
+    {
+        var transfers = new VolumeTransfers(part, tools.Clock);
+        return new(
+            transfers,
+            new(_restics, transfers, CheckOf(plan.Inventory.Rollback)),
+            new(tools, engines, _restics, point),
+            new(_hosts, CheckOf(beforeStop: null)),
+            new(tools, engines, point, _api, transfers),
+            new(_api)
+        );
+    }
+}

@@ -1,0 +1,64 @@
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Gateway;
+using Dr.Sources.Volumes.Restic;
+
+namespace Dr.Sources.Volumes.Transfers;
+
+/// <summary>The way of one volume from the store to its node: its place in the queues, and how far it is.</summary>
+/// <param name="link">The queue for reads from the store.</param>
+/// <param name="slots">The queue of its node, or that of all helper pods.</param>
+internal sealed class VolumeTransfer(
+    VolumeSnapshot snapshot,
+    int rank,
+    RankedQueue link,
+    RankedQueue slots,
+    TimeProvider clock
+) : IPackReads
+{
+    // The directories and small files of one volume must not wait for the packs of another.
+    private const int SmallRead = 256 << 10;
+
+    private RankedQueue.Turn? _reserved;
+    private long _read;
+
+    public VolumeSnapshot Snapshot => snapshot;
+
+    /// <summary>Bytes of its files that are on the node.</summary>
+    public long Done { get; private set; }
+
+    /// <summary>Those of them that this process has fetched.</summary>
+    public long Fetched { get; private set; }
+
+    /// <summary>Joins the queue now, so that the order does not depend on which step starts first.</summary>
+    public void Reserve() => _reserved = slots.Join(rank);
+
+    public void CancelReservation() => Interlocked.Exchange(ref _reserved, null)?.Dispose();
+
+    public async Task<T> InTurnAsync<T>(Func<Task<T>> work, CancellationToken cancellationToken)
+    {
+        using var turn = Interlocked.Exchange(ref _reserved, null) ?? slots.Join(rank);
+        await turn.Begun.WaitAsync(cancellationToken);
+        var result = await work();
+        Advance(snapshot.Bytes);
+        return result;
+    }
+
+    public ResticProgress OpenOutput() => new(snapshot.Name, clock, progress => Advance(progress.Done ?? 0));
+
+    public async Task RunAsync(long bytes, Func<Task> read, CancellationToken cancellationToken)
+    {
+        using var turn = bytes > SmallRead ? link.Join(rank) : null;
+        await (turn?.Begun ?? Task.CompletedTask).WaitAsync(cancellationToken);
+        await read();
+        Interlocked.Add(ref _read, bytes);
+    }
+
+    private void Advance(long bytes)
+    {
+        var added = Math.Clamp(bytes, Done, snapshot.Bytes) - Done;
+        Done += added;
+
+        // restic counts what an earlier attempt has left before it reads any data.
+        Fetched += _read > SmallRead ? added : 0;
+    }
+}
