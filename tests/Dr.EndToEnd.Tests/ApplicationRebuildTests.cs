@@ -35,6 +35,7 @@ public sealed class ApplicationRebuildTests : IAsyncDisposable
         await KillAndRebootAsync();
 
         await LimitAsync("10gbit");
+        Directory.Move(Packs, _site.File("packs"));
         var partial = await ResumeAsync(3);
         Assert.Equal(
             ["broken"],
@@ -85,7 +86,7 @@ public sealed class ApplicationRebuildTests : IAsyncDisposable
     private async Task LoseAsync()
     {
         await _site.LoseAsync(1, 2);
-        Directory.Move(Packs, _site.File("packs"));
+
         foreach (var (machine, name) in new[] { ("1", "early"), ("2", "disk") })
         {
             await _site.LabAsync(
@@ -119,7 +120,23 @@ public sealed class ApplicationRebuildTests : IAsyncDisposable
     private async Task KillAndRebootAsync()
     {
         await LimitAsync("16mbit");
-        await _site.KillAfterAsync(Run, "volumes/application@default");
+        using (var run = RunningProgram.Start(_site.Call(Run)))
+        {
+            await run.ReachesAsync("end volumes/close", Cancellation);
+            Directory.Move(Packs, _site.File("packs"));
+            var isServing = await run.ReachesAsync(
+                line =>
+                    line.Text.StartsWith(
+                        "serving: default, early; NOT restored: broken; waiting for data: disk (",
+                        StringComparison.Ordinal
+                    ),
+                Cancellation
+            );
+            TestContext.Current.TestOutputHelper?.WriteLine((await run.KillAsync(Cancellation)).Error);
+            Assert.True(isServing);
+        }
+
+        Directory.Move(_site.File("packs"), Packs);
         await _site.LabAsync("off", "1", "2");
         await _site.LabAsync("up", "1", "2");
 

@@ -20,6 +20,7 @@ public sealed class DrillTests(SharedApiServer servers)
         Assert.Equal("passed", await EvidenceAsync(lab, $"{passed.Json["key"]}", ".outcome"));
         Assert.Equal("volumes", await EvidenceAsync(lab, $"{passed.Json["key"]}", ".covered[].part"));
         Assert.Equal("proven", await lab.StatesAsync());
+        Assert.Equal("true", await EvidenceAsync(lab, $"{passed.Json["key"]}", ".predictedSeconds > 0"));
         Assert.Equal(live, await lab.DigestAsync("data"));
 
         await lab.ShellAsync(

@@ -27,6 +27,9 @@ public sealed record RecoveryPrediction(double ControlPlaneSeconds, double? Appl
     public TimeSpan Total =>
         TimeSpan.FromSeconds(ControlPlaneSeconds + (ApplicationsSeconds ?? 0) + (LogBytes / LogBytesPerSecond));
 
+    /// <summary>The restore of a proof, which has only a sample of the files.</summary>
+    public TimeSpan ProofTime { get; private init; }
+
     private double LogBytesPerSecond { get; init; } = RestoreTimes.AssumedRate;
 
     /// <param name="points">Newest first.</param>
@@ -61,6 +64,7 @@ public sealed record RecoveryPrediction(double ControlPlaneSeconds, double? Appl
                 is { } seconds
             ? new(seconds, applications)
             {
+                ProofTime = TimeSpan.FromSeconds(Math.Max(seconds, last?.Seconds ?? 0)),
                 LacksVolumes = newest.HasSharedData && applications is null,
                 LogBytesPerSecond =
                     proofs.Select(pair => pair.Proof.Times?.LogBytesPerSecond).FirstOrDefault(measured => measured > 0)

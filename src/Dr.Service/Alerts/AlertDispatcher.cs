@@ -89,7 +89,7 @@ internal sealed class AlertDispatcher(
 
     public void Seen(ClusterProtection protection)
     {
-        _restores[protection.Cluster] = protection.PredictedRecovery ?? protection.Objective.RecoveryTime;
+        _restores[protection.Cluster] = protection.Prediction?.ProofTime ?? protection.Objective.RecoveryTime;
         Over(Codes.Store.Unreadable, $"{protection.Cluster}");
 
         // Also recorded per process, because another instance may never have seen those points.

@@ -70,7 +70,11 @@ internal sealed class ClaimWrite(
             );
         }
 
-        var files = new NodeVolume(context.Plan.Run, target, node.Folder, mount is not null) { Transfer = transfer };
+        var files = new NodeVolume(context.Plan.Run, target, node.Folder, mount is not null)
+        {
+            Transfer = transfer,
+            KeepsPartial = context.Plan.RequiredVolumes.IsRebuild,
+        };
         var (state, refused) = await files.StageAsync(node, !fill.Replaces, cancellationToken);
         if (state == VolumeScripts.Kept)
         {

@@ -26,6 +26,9 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
     /// <summary>Null unless it shares the link with other volumes.</summary>
     public VolumeTransfer? Transfer { get; init; }
 
+    /// <summary>Whether its files stay if restic fails. They always stay if it is interrupted.</summary>
+    public bool KeepsPartial { get; init; }
+
     /// <summary>The first ones of each script.</summary>
     public string[] Parameters =>
         [
@@ -75,10 +78,11 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
                 );
                 return (words.FirstOrDefault(""), [.. words.Skip(1)]);
             }
-            catch (HostException) when (attempt < MaxAttempts)
+            catch (HostException exception) when (!exception.IsUnreachable)
             {
-                if (!await node.Files.WasPrunedAsync(indexes.Keys, cancellationToken))
+                if (attempt == MaxAttempts || !await node.Files.WasPrunedAsync(indexes.Keys, cancellationToken))
                 {
+                    await (KeepsPartial ? Task.CompletedTask : DiscardAsync(node.Host, cancellationToken));
                     throw;
                 }
             }

@@ -59,7 +59,11 @@ internal sealed class StageAction(HostRestics restics, VolumeTransfers transfers
         try
         {
             var node = await restics.OpenAsync(target, cancellationToken);
-            var volume = new NodeVolume(plan.Run, target, entry.Directory) { Transfer = transfer };
+            var volume = new NodeVolume(plan.Run, target, entry.Directory)
+            {
+                Transfer = transfer,
+                KeepsPartial = plan.RequiredVolumes.IsRebuild,
+            };
             var (state, refused) = await transfer.InTurnAsync(
                 () => volume.StageAsync(node, plan.RequiredVolumes.KeepsExisting(target), cancellationToken),
                 cancellationToken

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Dr.Core.Tests.Drills;
 using Dr.Drills;
 using Dr.Findings;
@@ -118,6 +119,53 @@ public sealed class ClusterProtectionTests : IDisposable
     }
 
     [Fact]
+    public async Task The_objective_is_judged_by_the_last_application_with_its_growth_and_its_logs()
+    {
+        var point = await FilesAsync(1000);
+        await ProveAsync(point, passed: true, seconds: 50);
+        Assert.True((await SeeAsync()).Prediction!.LacksVolumes);
+
+        RestoreTimes times = new([new("shop", 5), new("media", 400)])
+        {
+            ControlPlaneSeconds = 20,
+            BytesPerSecond = 10,
+            LogBytesPerSecond = 5,
+        };
+        await ProveAsync(point, passed: true, seconds: 50, times: times);
+        _fixture.Clock.Advance(TimeSpan.FromHours(1));
+        await FilesAsync(2000);
+        var seen = await SeeAsync();
+
+        Assert.Equal(520, seen.PredictedRecovery!.Value.TotalSeconds, 0.1);
+        Assert.Equal((false, 50), (seen.Prediction!.LacksVolumes, seen.Prediction.ProofTime.TotalSeconds));
+        Assert.Empty(seen.Findings);
+        Assert.Equal(620, seen.WithLogs(500).PredictedRecovery!.Value.TotalSeconds, 0.1);
+        Assert.Equal("protection.rto-missed", Assert.Single(seen.WithLogs(500).Findings).Code);
+    }
+
+    [Theory]
+    [InlineData(false, 490)]
+    [InlineData(true, 200)]
+    public async Task A_faster_rehearsal_counts_for_the_applications_only_if_the_proof_had_a_bandwidth_limit(
+        bool isLimited,
+        double seconds
+    )
+    {
+        var point = await FilesAsync(1000);
+        await ProveAsync(
+            point,
+            passed: true,
+            seconds: 50,
+            times: new([new("media", 400)]) { ControlPlaneSeconds = 20, IsLimited = isLimited }
+        );
+        await ProveAsync(point, passed: true, seconds: 200);
+
+        var seen = await SeeAsync(drills: [Drill(point, 200) with { ControlPlaneSeconds = 90 }]);
+
+        Assert.Equal((90, seconds), (seen.Prediction!.ControlPlaneSeconds, seen.Prediction.Total.TotalSeconds));
+    }
+
+    [Fact]
     public async Task A_cluster_is_rehearsed_once_a_restore_onto_machines_was_timed()
     {
         var drill = Drill(await PointAsync(1), seconds: 40);
@@ -188,11 +236,20 @@ public sealed class ClusterProtectionTests : IDisposable
         return _fixture.PointAsync(new BytesSource("etcd", ("snapshot.db", bytes)));
     }
 
+    private Task<RecoveryPoint> FilesAsync(long bytes) =>
+        _fixture.PointAsync(
+            new BytesSource("volumes", ("password", [1]))
+            {
+                Facts = new() { ["snapshots"] = new JsonArray(1), ["bytes"] = bytes },
+            }
+        );
+
     private Task ProveAsync(
         RecoveryPoint point,
         bool passed,
         double? seconds = null,
-        IReadOnlyList<Finding>? warnings = null
+        IReadOnlyList<Finding>? warnings = null,
+        RestoreTimes? times = null
     )
     {
         _fixture.Clock.Advance(TimeSpan.FromMilliseconds(1));
@@ -209,6 +266,7 @@ public sealed class ClusterProtectionTests : IDisposable
                 ? warnings ?? []
                 : [new Finding(Severity.Critical, "etcd.hash", "etcd-1", "the hashes differ")],
             Seconds = seconds,
+            Times = times,
         };
         return new ProofLog(_fixture.Layout, [_fixture.SigningKey.Public]).AppendAsync(
             _fixture.Store,

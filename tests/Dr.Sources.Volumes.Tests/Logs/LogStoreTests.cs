@@ -13,6 +13,22 @@ public sealed class LogStoreTests(SharedApiServer servers) : LogSite(servers)
     private const string Load = "INSERT INTO item SELECT generate_series(1, 10000), repeat('x', 1100)";
 
     [Fact]
+    public async Task The_predicted_restore_time_includes_the_stored_WAL_at_the_rate_of_the_proof()
+    {
+        await using var server = await StartFollowedAsync();
+        await SqlAsync(server, string.Join(';', Enumerable.Repeat(Load, 4)));
+        await CatchUpAsync();
+        await KillServiceAsync();
+
+        var proof = (await Fixture.ProveAsync(0)).Json;
+        var status = (await Fixture.RunAsync(0, "dr-restore status --json")).Json["clusters"]![0]!;
+
+        var files = (double)proof["trial"]!["restore"]!["volumes"]!["times"]!["applications"]![0]!["seconds"]!;
+        var replay = (double)status["restoreSeconds"]! - (double)status["controlPlaneSeconds"]! - files;
+        Assert.InRange(replay * (double)proof["changes"]!["logBytesPerSecond"]!, 44e6, 60e6);
+    }
+
+    [Fact]
     public async Task Damaged_or_missing_WAL_is_never_a_success_and_changes_nothing()
     {
         await using var server = await StartFollowedAsync();
