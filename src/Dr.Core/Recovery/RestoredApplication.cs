@@ -13,6 +13,6 @@ public sealed record RestoredApplication(string Name, long Bytes)
     /// <summary>From the start of the run to <see cref="AnsweredAt"/>.</summary>
     public double? Seconds { get; init; }
 
-    /// <summary>Why it is not known to serve; otherwise null. It may name files.</summary>
+    /// <summary>Why it is not known to serve; otherwise null.</summary>
     public string? Problem { get; init; }
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Text.Json;
 using Dr.Json;
+using Dr.Pipelines;
 
 namespace Dr.Sources.Volumes.Gateway;
 
@@ -78,8 +79,8 @@ internal sealed class RestProtocol(ResticFiles files, GatewayRights rights)
         {
             await (
                 file.Type == ResticFile.Data && rights.Reads is { } reads
-                    ? reads.RunAsync(count, () => SendAsync(offset, count, size), cancellationToken)
-                    : SendAsync(offset, count, size)
+                    ? reads.RunAsync(count, () => SendAsync(offset, count, size, reads), cancellationToken)
+                    : SendAsync(offset, count, size, null)
             );
         }
         else
@@ -87,7 +88,7 @@ internal sealed class RestProtocol(ResticFiles files, GatewayRights rights)
             await exchange.RespondAsync(HttpStatusCode.RequestedRangeNotSatisfiable, cancellationToken);
         }
 
-        async Task SendAsync(long offset, long count, long total)
+        async Task SendAsync(long offset, long count, long total, ITap? tap)
         {
             await using var content = held is null
                 ? await files.OpenAsync(file, offset, count, cancellationToken)
@@ -103,7 +104,8 @@ internal sealed class RestProtocol(ResticFiles files, GatewayRights rights)
                 response.Headers["Content-Range"] = $"bytes {offset}-{offset + count - 1}/{total}";
             }
 
-            await content.CopyToAsync(response.OutputStream, 1 << 17, cancellationToken);
+            await using var observed = tap is null ? null : new TapStream(content, tap);
+            await (observed ?? content).CopyToAsync(response.OutputStream, 1 << 17, cancellationToken);
         }
     }
 

@@ -22,15 +22,16 @@ internal sealed class LinkMeter(TimeProvider clock) : IPackReads
         _bytes >= LeastTotal && Busy > TimeSpan.Zero ? Math.Round(_bytes / Busy.TotalSeconds) : null;
 
     public Task RunAsync(long bytes, Func<Task> read, CancellationToken cancellationToken) =>
-        bytes < LeastRead ? read() : MeasureAsync(bytes, read);
+        bytes < LeastRead ? read() : MeasureAsync(read);
 
-    private async Task MeasureAsync(long bytes, Func<Task> read)
+    public void Observe(ReadOnlySpan<byte> bytes) => Interlocked.Add(ref _bytes, _running > 0 ? bytes.Length : 0);
+
+    private async Task MeasureAsync(Func<Task> read)
     {
         Count(1);
         try
         {
             await read();
-            Interlocked.Add(ref _bytes, bytes);
         }
         finally
         {

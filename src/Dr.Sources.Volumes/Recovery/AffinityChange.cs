@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Json;
+using Dr.LiveCluster.Workloads;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Planning;
 
@@ -41,31 +42,24 @@ internal sealed class AffinityChange(ApiClient api, string folder)
             return false;
         }
 
+        var hasWaited = new ClusterVolume(saved).IsWaiting && !waits;
         await objects.CreateAsync(
             name,
             WithWait(hostname is null ? saved : Moved(saved, target.Host, hostname), waits),
             cancellationToken
         );
 
-        // A claim is Lost while its volume is gone. A change to it makes the controller bind it again at once.
         if (
             saved.At("spec", "claimRef") is { } owner
             && new ObjectName(ApiTypes.Claims, owner.TextAt("namespace"), owner.TextAt("name")!) is var claim
             && (await api.FindAsync(claim, cancellationToken)).TextAt("spec", "volumeName") == target.Volume
         )
         {
-            var annotations = new JsonObject { [ClusterVolume.WaitingLabel] = waits ? "true" : null };
-            if (moves)
+            await RebindAsync(objects, claim, moves ? target.Node : null, waits, cancellationToken);
+            if (hasWaited && !moves && new ClusterVolume(saved).NamedNode is not null)
             {
-                annotations["dr-restore/moved-from"] = target.Node;
+                await ReplacePodsAsync(claim, cancellationToken);
             }
-
-            await objects.AnnotateAsync(claim, annotations, cancellationToken);
-            await objects.AwaitAsync(
-                claim,
-                found => waits || found.TextAt("status", "phase") != "Lost",
-                cancellationToken
-            );
         }
 
         return true;
@@ -77,6 +71,45 @@ internal sealed class AffinityChange(ApiClient api, string folder)
         && ClusterStorage.IsReady(node)
         && await api.FindAsync(VolumeObjects.NameOf(target.Volume), cancellationToken) is { } volume
         && new ClusterVolume(WithWait(volume, waits: false)).Allows(node);
+
+    // A claim is Lost while its volume is gone. A change to it makes the controller bind it again at once.
+    private static async Task RebindAsync(
+        VolumeObjects objects,
+        ObjectName claim,
+        string? movedFrom,
+        bool waits,
+        CancellationToken cancellationToken
+    )
+    {
+        var annotations = new JsonObject { [ClusterVolume.WaitingLabel] = waits ? "true" : null };
+        if (movedFrom is not null)
+        {
+            annotations["dr-restore/moved-from"] = movedFrom;
+        }
+
+        await objects.AnnotateAsync(claim, annotations, cancellationToken);
+        await objects.AwaitAsync(claim, found => waits || found.TextAt("status", "phase") != "Lost", cancellationToken);
+    }
+
+    // A kubelet reads the PersistentVolume of a waiting pod again only every two minutes. A Job would count a deleted pod as failed.
+    private async Task ReplacePodsAsync(ObjectName claim, CancellationToken cancellationToken)
+    {
+        foreach (
+            var pod in (
+                await api.ListPodsAsync(claim.Namespace, ("fieldSelector", "spec.nodeName!="), cancellationToken)
+            ).OfType<JsonObject>()
+        )
+        {
+            if (
+                ClusterPod.Of(pod) is { ContainerIds: [] } waiting
+                && waiting.Claims.Contains($"{claim.Namespace}/{claim.Name}")
+                && Workload.Types.Any(type => type.Kind == Workload.OwnerOf(pod)?.Split('/')[0])
+            )
+            {
+                await api.DeleteAsync(ObjectName.Of(ApiTypes.Pods, pod), cancellationToken, isGraceful: true);
+            }
+        }
+    }
 
     private static JsonObject WithWait(JsonObject volume, bool waits)
     {

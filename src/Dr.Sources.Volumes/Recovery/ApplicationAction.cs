@@ -46,20 +46,12 @@ internal sealed class ApplicationAction(
         }
         catch (DrException exception) when (!cancellationToken.IsCancellationRequested)
         {
-            var failed = application with { Problem = $"{ApplicationBoard.Failed}: {exception.Message}" };
+            context.Report($"{exception.Message}; hint: {exception.Hint}");
+            var failed = application with { Problem = ApplicationBoard.Failed };
             return StepOutcome.With(
-                $"{failed.Problem}; hint: {exception.Hint}",
+                ApplicationBoard.Failed,
                 new ApplicationFacts(failed, startedAt, null, RecoveryResults.In(context.Before)),
-                [
-                    .. volumes
-                        .Snapshots()
-                        .Select(snapshot =>
-                            NodeVolume.Failed(context.Plan, snapshot, exception) with
-                            {
-                                IsDamage = exception.Code == ErrorCode.Damaged,
-                            }
-                        ),
-                ]
+                [.. volumes.Snapshots().Select(snapshot => NodeVolume.Failed(context.Plan, snapshot, exception))]
             );
         }
         finally
@@ -142,7 +134,7 @@ internal sealed class ApplicationAction(
         var problems = steps
             .Outcomes.SelectMany(outcome => outcome.Findings)
             .Where(finding => finding.Code is Codes.Volumes.RestoreFailed or Codes.Volumes.NotRestored)
-            .Select(finding => $"{finding.Subject}: {finding.Message}")
+            .Select(finding => $"{finding.Subject} was not restored")
             .Concat(
                 (await workloads)
                     .Where(workload => workload.Problem is not null)

@@ -39,14 +39,21 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
             isKubeletMount ? "yes" : "",
         ];
 
-    public static Finding Failed(RestorePlan plan, VolumeSnapshot snapshot, DrException error) =>
-        new(
+    public static Finding Failed(RestorePlan plan, VolumeSnapshot snapshot, DrException error)
+    {
+        // restic's errors may name files, and the evidence of a drill is not encrypted.
+        var unsealed = new Finding(
             Severity.Critical,
             Codes.Volumes.RestoreFailed,
             snapshot.Name,
-            error.Message,
+            $"the volume {snapshot.Name} was not restored",
             $"{error.Hint}; then run `dr-restore resume {plan.Run}`"
-        );
+        )
+        {
+            IsDamage = error.Code == ErrorCode.Damaged,
+        };
+        return unsealed with { Message = error.Message, Unsealed = unsealed };
+    }
 
     public static IEnumerable<Finding> Lacks(VolumeSnapshot snapshot, IEnumerable<string> attributes) =>
         attributes.Select(attribute => new Finding(

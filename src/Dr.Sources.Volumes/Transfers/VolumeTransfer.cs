@@ -20,14 +20,16 @@ internal sealed class VolumeTransfer(
 
     private RankedQueue.Turn? _reserved;
     private long _read;
+    private long _sent;
+    private long _written;
 
     public VolumeSnapshot Snapshot => snapshot;
 
     /// <summary>Bytes of its files that are on the node.</summary>
     public long Done { get; private set; }
 
-    /// <summary>Those of them that this process has fetched.</summary>
-    public long Fetched { get; private set; }
+    /// <summary>What this process has fetched. restic writes nothing until a whole pack has arrived, so the bytes on their way count too.</summary>
+    public long Fetched => Math.Max(_sent, _written);
 
     /// <summary>Joins the queue now, so that the order does not depend on which step starts first.</summary>
     public void Reserve() => _reserved = slots.Join(rank);
@@ -53,12 +55,14 @@ internal sealed class VolumeTransfer(
         Interlocked.Add(ref _read, bytes);
     }
 
+    public void Observe(ReadOnlySpan<byte> bytes) => Interlocked.Add(ref _sent, bytes.Length);
+
     private void Advance(long bytes)
     {
         var added = Math.Clamp(bytes, Done, snapshot.Bytes) - Done;
         Done += added;
 
         // restic counts what an earlier attempt has left before it reads any data.
-        Fetched += _read > SmallRead ? added : 0;
+        _written += _read > SmallRead ? added : 0;
     }
 }
