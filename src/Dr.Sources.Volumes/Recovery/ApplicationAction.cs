@@ -56,6 +56,7 @@ internal sealed class ApplicationAction(
         }
         finally
         {
+            files.Transfers.CancelReservations(volumes.Fills);
             _board.Set(name, restored is null ? ApplicationBoard.Failed : ApplicationBoard.Starting);
         }
 
@@ -124,13 +125,22 @@ internal sealed class ApplicationAction(
         CancellationToken cancellationToken
     )
     {
-        var hasDatabases = steps.Context.Plan.RequiredVolumes.Databases.Count > 0;
         var workloads = AwaitWorkloadsAsync(name, steps.Context, cancellationToken);
-        await Task.WhenAll(
-            workloads,
-            hasDatabases ? steps.RunAsync(databases, null, cancellationToken) : Task.CompletedTask
-        );
-        var queried = hasDatabases ? steps.Context.Facts<DatabaseObservations>(databases.Name).Databases : [];
+        var querying = QueryAsync(steps, cancellationToken);
+        var first = await Task.WhenAny(workloads, querying);
+        await Task.WhenAll(workloads, querying);
+        var queried = await querying;
+
+        // Its pods may have waited for another application, such as a registry, for longer than a database gets.
+        if (
+            first == querying
+            && queried.Any(database => database.IsServing == false)
+            && (await workloads).All(workload => workload.Problem is null)
+        )
+        {
+            queried = await QueryAsync(steps, cancellationToken);
+        }
+
         var problems = steps
             .Outcomes.SelectMany(outcome => outcome.Findings)
             .Where(finding => finding.Code is Codes.Volumes.RestoreFailed or Codes.Volumes.NotRestored)
@@ -149,6 +159,20 @@ internal sealed class ApplicationAction(
             : (await workloads).Count > 0 || queried.Any(database => database.IsServing == true)
                 ? (ApplicationBoard.Serving, null, queried)
             : (ApplicationBoard.NotChecked, "it has its files, and no workload that Dr waits for", queried);
+    }
+
+    private async Task<IReadOnlyList<DatabaseObservation>> QueryAsync(
+        NestedSteps steps,
+        CancellationToken cancellationToken
+    )
+    {
+        if (steps.Context.Plan.RequiredVolumes.Databases.Count == 0)
+        {
+            return [];
+        }
+
+        await steps.RunAsync(databases, null, cancellationToken);
+        return steps.Context.Facts<DatabaseObservations>(databases.Name).Databases;
     }
 
     private async Task<IReadOnlyList<Readiness>> AwaitWorkloadsAsync(

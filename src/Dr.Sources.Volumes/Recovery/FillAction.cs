@@ -85,6 +85,7 @@ internal sealed class FillAction(
             var node = chosen.TryGetValue(claim.Fill.Claim, out var name) ? cluster.Nodes[name] : null;
             var repository = await repositories.OpenAsync(claim.Fill.Snapshot);
             await InTurnAsync(
+                volumes,
                 claim,
                 () => claim.StageAsync(nodes, repository, node, placement.ClassOf(claim.Fill.Claim), cancellationToken),
                 cancellationToken
@@ -188,10 +189,17 @@ internal sealed class FillAction(
         };
     }
 
-    private Task<bool> InTurnAsync(ClaimFill claim, Func<Task> stage, CancellationToken cancellationToken)
+    private Task<bool> InTurnAsync(
+        VolumesRestorePlan volumes,
+        ClaimFill claim,
+        Func<Task> stage,
+        CancellationToken cancellationToken
+    )
     {
         var kind = (Class: FillPlanner.ClassOf(claim.Fill.Snapshot), claim.Fill.IsNew);
-        return transfers[claim.Fill.Snapshot].InTurnAsync(TryAsync, cancellationToken);
+        var queued = transfers[claim.Fill.Snapshot].InTurnAsync(TryAsync, cancellationToken);
+        transfers.CancelReservations(volumes.Fills);
+        return queued;
 
         async Task<bool> TryAsync()
         {

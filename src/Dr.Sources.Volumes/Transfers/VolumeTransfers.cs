@@ -33,11 +33,17 @@ internal sealed class VolumeTransfers
             .Targets.Select(target => target.Host)
             .Distinct()
             .ToDictionary(host => host, _ => new RankedQueue(VolumesPerNode));
+        var unreserved = plan
+            .Steps.Where(step => step.Action == RebuildSteps.Application)
+            .Select(RebuildSteps.ApplicationOf)
+            .ToHashSet();
         foreach (var (rank, snapshot) in ApplicationOrder.OfVolumes(volumes, plan.Inventory.RequiredVolumes).Index())
         {
             var target = volumes.Targets.FirstOrDefault(target => target.Snapshot.Name == snapshot.Name);
             _transfers[snapshot.Name] = new(snapshot, rank, link, target is null ? helpers : nodes[target.Host], clock);
-            if (target is not null)
+
+            // Claims are filled a few at a time, so only one keeps the place of its application.
+            if (target is not null || unreserved.Remove(snapshot.Application()))
             {
                 this[snapshot].Reserve();
             }
@@ -48,6 +54,14 @@ internal sealed class VolumeTransfers
     public IEnumerable<VolumeTransfer> All => _transfers.Values;
 
     public VolumeTransfer this[VolumeSnapshot snapshot] => _transfers[snapshot.Name];
+
+    public void CancelReservations(IEnumerable<VolumeFill> fills)
+    {
+        foreach (var fill in fills)
+        {
+            this[fill.Snapshot].CancelReservation();
+        }
+    }
 
     /// <summary>Of all volumes together, in bytes of files per second; null until it is known.</summary>
     public long? MeasureRate()
