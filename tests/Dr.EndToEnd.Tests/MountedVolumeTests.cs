@@ -143,7 +143,10 @@ public sealed class MountedVolumeTests : IAsyncDisposable
         using (var program = RunningProgram.Start(_site.Call(Run)))
         {
             Assert.True(
-                await program.ReachesAsync(progress => progress is { Word: "note", Step: "volumes/fill" }, Cancellation)
+                await program.ReachesAsync(
+                    progress => progress.Text.StartsWith("media/photos: waiting", StringComparison.Ordinal),
+                    Cancellation
+                )
             );
             await program.KillAsync(Cancellation);
         }

@@ -2,6 +2,7 @@ using Dr.Infrastructure.Hosts;
 using Dr.Randomness;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Recovery;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Sources.Volumes.Tests;
@@ -46,9 +47,20 @@ public sealed class ClosedVolumeTests : IDisposable
         await CloseAsync();
         await ShellAsync("rm data; mkdir data; touch data/new");
 
-        Assert.NotEqual(GateState.Filled, await CloseAsync());
+        Assert.Equal(GateState.Taken, await CloseAsync());
         await Assert.ThrowsAsync<HostException>(() => StageAndPlaceAsync("data"));
         Assert.Equal("new\n", await ShellAsync("ls data"));
+    }
+
+    [Fact]
+    public async Task A_volume_that_a_later_run_has_restored_is_left_to_its_application()
+    {
+        await CloseAsync();
+        await ShellAsync(
+            "rm data; mkdir data dr/restored-volumes/later; touch -d tomorrow data/new dr/restored-volumes/later/data"
+        );
+
+        Assert.Equal(GateState.Filled, await CloseAsync());
     }
 
     [Fact]
@@ -58,6 +70,33 @@ public sealed class ClosedVolumeTests : IDisposable
 
         Assert.Equal(GateState.Filled, await CloseAsync());
         Assert.Equal("newer\n", await ShellAsync("ls data"));
+    }
+
+    [Theory]
+    [Slow]
+    [InlineData("true")]
+    [InlineData("mount -t tmpfs disk data")]
+    public async Task An_empty_directory_that_a_container_uses_is_not_replaced(string before)
+    {
+        await ShellAsync(
+            $"""
+            mkdir data inside; {before}
+            unshare --mount sh -c 'mount --bind data inside && echo $$ >pid && exec sleep 60' >/dev/null 2>&1 &
+            until [ -s pid ]; do sleep 0.05; done
+            """
+        );
+        try
+        {
+            Assert.Equal(GateState.Taken, await CloseAsync());
+            await Assert.ThrowsAsync<HostException>(() => StageAndPlaceAsync("data"));
+
+            await ShellAsync("nsenter --mount --target $(cat pid) umount $PWD/inside");
+            Assert.NotEqual(GateState.Taken, await CloseAsync());
+        }
+        finally
+        {
+            await ShellAsync("kill $(cat pid); umount data; true");
+        }
     }
 
     public void Dispose() => _folder.Dispose();

@@ -7,6 +7,27 @@ namespace Dr.Sources.Volumes.Tests;
 public sealed class InterruptedTransferTests(SharedApiServer servers)
 {
     [Fact]
+    public async Task A_resume_does_not_report_files_whose_disk_is_no_longer_mounted()
+    {
+        using var lab = await VolumeFixture.StartAsync(servers);
+        await lab.AddAsync("data");
+        await lab.BackUpAsync();
+        await lab.ShellAsync("mount -t tmpfs disk data");
+        string resume;
+        try
+        {
+            resume = $"dr-restore resume {(await lab.RestoreAsync(0, "data")).Json["run"]}";
+            await lab.RunAsync(0, resume);
+        }
+        finally
+        {
+            await lab.ShellAsync("umount data");
+        }
+
+        Assert.Contains("mount the disk", $"{await lab.RunAsync(1, resume)}", StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_new_run_fetches_only_what_an_interrupted_one_lacks_and_keeps_nothing_else_of_it()
     {
         using var lab = await VolumeFixture.StartAsync(servers);

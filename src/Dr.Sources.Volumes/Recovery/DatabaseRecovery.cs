@@ -185,14 +185,20 @@ internal sealed class DatabaseRecovery(
     private RecoveryResult Failed(PlannedDatabase database, string reason)
     {
         var findings = new DatabaseFindings(context.Plan, database);
-        var step = new ManualStep(
-            $"has the files of the point, but was not recovered: {reason}",
-            RecoveryOf(database).DescribeManualRecovery(database)
-        );
+
+        // The reason may quote its server, and the evidence of a drill is not encrypted.
+        const string Summary = "has the files of the point, but was not recovered";
+        var step = new ManualStep($"{Summary}: {reason}", RecoveryOf(database).DescribeManualRecovery(database));
         return new(
             database.Name,
             RecoveryResult.AsStored,
-            [findings.Needs(step), .. findings.OfClone(RecoveryOf(database), null)]
+            [
+                findings.Needs(step) with
+                {
+                    Unsealed = findings.Needs(new(Summary, RecoveryOf(database).DescribeManualRecovery(database))),
+                },
+                .. findings.OfClone(RecoveryOf(database), null),
+            ]
         );
     }
 

@@ -187,7 +187,7 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
                         ? "check the free space in the volume, and that root may write to it (NFS: no_root_squash)"
                         : $"check the free space beside {target.Path}"
                 )
-                    + "; if the repository is damaged, start a new run with another point, or with the volume under volumes.exclude in the inventory"
+                    + "; if the repository is damaged, restore that volume from another point with `--only volumes --select`, or list it under volumes.exclude in the inventory"
             );
     }
 }

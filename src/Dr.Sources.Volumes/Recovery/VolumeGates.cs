@@ -45,7 +45,8 @@ internal sealed record VolumeGates(IReadOnlyDictionary<string, GateState> States
     }
 
     /// <summary>Whether nothing on its node keeps a pod from it.</summary>
-    public bool IsOpen(VolumeTarget target) => States[target.Volume] is not (GateState.Closed or GateState.Filled);
+    public bool IsOpen(VolumeTarget target) =>
+        States[target.Volume] is GateState.Open or GateState.OpenOnNode or GateState.Unknown;
 
     /// <summary>The volumes on which a pod could start before Dr can change their PersistentVolumes.</summary>
     public IEnumerable<VolumeTarget> Unguarded(RestorePlan plan, bool hasApi) =>
@@ -65,6 +66,9 @@ internal enum GateState
 
     /// <summary>It has its files, from the point or because they have survived.</summary>
     Filled,
+
+    /// <summary>It was empty, and a container uses it or it has other files now. It is left as it is.</summary>
+    Taken,
 
     /// <summary>A link is in its place.</summary>
     Closed,

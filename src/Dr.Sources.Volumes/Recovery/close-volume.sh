@@ -30,8 +30,13 @@ finish_open() {
 if [ -e "$marker" ] || [ -e "$marker.kept" ] || { [ -e "$stage/placing" ] && [ ! -e "$new" ]; }; then
   finish Filled
 fi
-if has_data; then
-  [ -z "$if_used" ] || [ -e "$marker.empty" ] || finish Filled
+# Another run has restored it since, for example from another point.
+if has_data && [ -n "$(find "${marker%/*/*}" -mindepth 2 -name "${marker##*/}" -newer "$marker.empty" 2>/dev/null)" ]; then
+  remember kept
+  finish Filled
+fi
+if has_data && [ ! -e "$marker.empty" ]; then
+  [ -z "$if_used" ] || finish Filled
   finish_open
 fi
 if [ "$if_used" = keep-empty ] && [ -d "$path" ] && [ ! -e "$marker.empty" ] && has_pods; then
@@ -39,8 +44,9 @@ if [ "$if_used" = keep-empty ] && [ -d "$path" ] && [ ! -e "$marker.empty" ] && 
   finish Filled
 fi
 
-remember empty
-[ -z "$mounted" ] || finish_open
+[ -e "$marker.empty" ] || remember empty
+! is_taken || finish Taken
+[ -z "$mounted" ] && ! has_data || finish_open
 [ "$action" = close ] && [ ! -L "$path" ] || finish Closed
 
 if [ -e "$path" ] && ! rmdir "$path" 2>/dev/null; then

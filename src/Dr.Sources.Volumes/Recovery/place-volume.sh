@@ -69,7 +69,7 @@ if [ ! -e "$marker" ]; then
     echo "the restored files are no longer in $stage" >&2
     exit 1
   fi
-  refuse_new_data
+  refuse_taken
   true >"$stage/placing"
   if [ -n "$mounted" ]; then
     place_in_mount
@@ -78,7 +78,7 @@ if [ ! -e "$marker" ]; then
   fi
   sync -f "$path" 2>/dev/null || sync
   mkdir -p "${marker%/*}"
-  true >"$marker"
+  disk_of_path >"$marker"
   sync "$marker" 2>/dev/null || sync
 fi
 

@@ -16,20 +16,36 @@ give_up() {
   exit 1
 }
 
+# A disk may be missing after a reboot, or another may hide it.
+is_still_there() {
+  disk=$(cat "$marker")
+  [ -z "$kubelet" ] && [ -n "$disk" ] && [ "$disk" != "$(disk_of_path)" ] || return 0
+  mountpoint -q "$disk" && has_data
+}
+
+keep() {
+  rm -rf "$stage"
+  echo kept
+  exit
+}
+
 if [ -e "$marker" ]; then
+  if ! is_still_there; then
+    echo "the restored files are no longer in $path; mount the disk that was at $disk, and restart its pods" >&2
+    exit 1
+  fi
   echo placed
   exit
 fi
+[ ! -e "$marker.kept" ] || keep
 if [ -e "$stage/staged" ]; then
   echo staged
   cat "$stage/staged"
   exit
 fi
-refuse_new_data
-if [ "$if_used" = keep ] && { [ -e "$marker.kept" ] || has_data; }; then
-  rm -rf "$stage"
-  echo kept
-  exit
+refuse_taken
+if [ "$if_used" = keep ] && has_data; then
+  keep
 fi
 
 (
@@ -44,7 +60,7 @@ fi
 # restic compares the files that it finds, and fetches only what they lack. It would not separate the hard links of another snapshot.
 # An application that may write beside the stage cannot create a directory that belongs to this account.
 take_over() {
-  if [ "$(stat -c %u "$1")" = "$(id -u)" ] && [ ! -L "$1/files" ] && find "$1/files" ! -type d -links +1 -delete; then
+  if [ "$(stat -c %u "$1")" = "$(id -u)" ] && [ ! -L "$1/files" ] && rm -f "$1/staged" && find "$1/files" ! -type d -links +1 -delete; then
     mv -T -- "$1/files" "$stage/files"
   fi
   rm -rf "$1"

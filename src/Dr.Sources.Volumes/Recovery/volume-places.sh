@@ -2,7 +2,7 @@
 # Precedes each script that restores one volume on its node. It takes these parameters, and leaves the others to that script:
 # $1: the directory of the volume
 # $2: the id of the run
-# $3: the marker, a file in Dr's directory that exists once the volume is in place
+# $3: the marker, a file in Dr's directory that exists once the volume is in place. It names the mount point of its disk
 # $4: the name of the volume's directory in the snapshot
 # $5: not empty if the kubelet has mounted the volume
 # Dr defines `first_file DIRECTORY` in front of it.
@@ -39,10 +39,30 @@ has_data() {
   [ -n "$found" ]
 }
 
-# Files in a volume that close-volume.sh has found empty have not survived, and an application may be using them.
-refuse_new_data() {
-  if [ -e "$marker.empty" ] && [ ! -e "$stage/placing" ] && has_data; then
-    echo "$path was empty when this run began, and has other files now; stop its pods, and move these files away" >&2
+disk_of_path() { df --output=target -- "$path" 2>/dev/null | tail -n +2; }
+
+# Whether a container has mounted the directory. A disk also appears, under its own name, in each container that mounts its parent.
+is_in_container() {
+  [ -d "$path" ] || return 1
+  { cat /proc/self/mountinfo && echo && cat /proc/[0-9]*/mountinfo; } 2>/dev/null | VOLUME=$path awk -v mounted="$mounted" '
+    function within(inner, outer) { return index(inner "/", outer "/") == 1 }
+    function plain(field) { gsub(/\\040/, " ", field); return field == "/" ? "" : field }
+    !NF { others = 1; next }
+    { root = $3 plain($4); point = plain($5); name = point; sub(/.*\//, "", name) }
+    !others { own[root, name] = mounted }
+    !others && within(ENVIRON["VOLUME"], point) && length(point) >= best { best = length(point); place = root substr(ENVIRON["VOLUME"], best + 1) }
+    others && place && within(root, place) && !own[root, name] { found = 1; exit }
+    END { exit !found }'
+}
+
+# Whether something has taken a volume that close-volume.sh has found empty. Its files have then not survived.
+is_taken() {
+  [ -e "$marker.empty" ] && [ ! -e "$stage/placing" ] && { has_data || is_in_container; }
+}
+
+refuse_taken() {
+  if is_taken; then
+    echo "$path was empty when this run began, and is in use or has other files now; to restore it, stop its pods and move those files away" >&2
     exit 1
   fi
 }
@@ -50,7 +70,9 @@ refuse_new_data() {
 # each_unfinished_stage COMMAND...: runs it with each directory in which another run has begun to restore this volume.
 each_unfinished_stage() {
   for other in "${stage%%"$run"*}"run-????????T??????Z-??????"${stage#*"$run"}"; do
-    if [ -d "$other" ] && [ ! -L "$other" ] && [ ! -e "$other/staged" ] && [ "$other" != "$stage" ]; then
+    # Hosts are claimed, so no other run is at work there. One that has staged a claim may be.
+    [ -z "$kubelet" ] || [ ! -e "$other/staged" ] || continue
+    if [ -d "$other" ] && [ ! -L "$other" ] && [ ! -e "$other/placing" ] && [ ! -e "$other/recovering" ] && [ "$other" != "$stage" ]; then
       "$@" "$other"
     fi
   done
