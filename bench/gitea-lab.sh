@@ -40,5 +40,5 @@ probe() {
 rm -rf "$WORK" "$RESULTS"
 mkdir -p "$WORK" "$RESULTS"
 trap 'touch "$WORK/stop"; jobs -p | xargs -r kill || true; "$LAB" down; wait; rm -rf "$WORK"' EXIT
-cd "$WORK"
+cd "$WORK" || exit
 install_gitea >&2

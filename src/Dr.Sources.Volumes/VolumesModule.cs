@@ -1,7 +1,6 @@
 using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Findings;
-using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
 using Dr.Modules.Browsing;

@@ -88,7 +88,7 @@ internal sealed class ProveAction(VolumeTools tools, RestoreSource.FromPoint sou
             link,
             cancellationToken
         );
-        var measuring = new RestoreCosts(repositories, listing, folder, clock);
+        var measuring = new RestoreCosts(repositories, listing, folder, clock, tools.Random);
         var costs = new List<VolumeCost>();
         foreach (var snapshot in snapshots)
         {

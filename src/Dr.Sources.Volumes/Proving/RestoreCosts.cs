@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Dr.Proofs;
+using Dr.Randomness;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;
 using Dr.Sources.Volumes.Planning;
@@ -13,7 +14,8 @@ internal sealed class RestoreCosts(
     PointRepositories repositories,
     VolumesListing listing,
     string folder,
-    TimeProvider clock
+    TimeProvider clock,
+    IRandomSource random
 )
 {
     private const long LargeBytes = 128 << 20;
@@ -85,7 +87,8 @@ internal sealed class RestoreCosts(
     private double TimeFiles(int count, int size)
     {
         var probe = Directory.CreateDirectory(Path.Combine(folder, "disk-probe"));
-        var block = RandomNumberGenerator.GetBytes(Math.Min(size, Block));
+        var block = new byte[Math.Min(size, Block)];
+        random.Fill(block);
         var startedAt = clock.GetTimestamp();
         foreach (var path in Enumerable.Range(0, count).Select(number => Path.Combine(probe.FullName, $"{number}")))
         {

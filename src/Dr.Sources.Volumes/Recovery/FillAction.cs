@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Dr.Errors;
-using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;

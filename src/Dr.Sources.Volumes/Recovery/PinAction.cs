@@ -1,4 +1,3 @@
-using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Cluster;

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
 using Dr.Recovery;

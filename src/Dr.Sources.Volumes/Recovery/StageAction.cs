@@ -1,10 +1,8 @@
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
-using Dr.Modules.Restores;
 using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Planning;
-using Dr.Sources.Volumes.Restic;
 using Dr.Sources.Volumes.Transfers;
 
 namespace Dr.Sources.Volumes.Recovery;

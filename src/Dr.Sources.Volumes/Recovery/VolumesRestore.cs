@@ -9,7 +9,6 @@ using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
-using Dr.Sources.Volumes.Proving;
 using Dr.Sources.Volumes.Restic;
 using Dr.Stores;
 
@@ -94,6 +93,18 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
         plan = volumes is null
             ? plan
             : LogDecisions.Add(await AddCheckedAsync(plan, volumes, point, cancellationToken), point);
+        return await AddStepsAsync(plan, point, cancellationToken);
+
+        IReadOnlyList<VolumeSnapshot> Chosen() => VolumeSelection.Choose(inventory.RequiredVolumes, captured);
+    }
+
+    private async Task<RestorePlan> AddStepsAsync(
+        RestorePlan plan,
+        RestoreSource.FromPoint point,
+        CancellationToken cancellationToken
+    )
+    {
+        var inventory = plan.Inventory;
         if (inventory.Rollback is not null)
         {
             return await new VolumesRollbackPlanner(tools, setup, ApiOf(plan.Inventory)).CompleteAsync(
@@ -114,8 +125,6 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
         return plan.Volumes is { } planned
             ? plan.With([.. VolumesPlanner.Decisions(plan, planned)], [.. VolumesSteps.For(plan, planned)])
             : plan;
-
-        IReadOnlyList<VolumeSnapshot> Chosen() => VolumeSelection.Choose(inventory.RequiredVolumes, captured);
     }
 
     public IReadOnlyList<IStepAction> Actions(RestorePlan plan, RestoreSource source) =>

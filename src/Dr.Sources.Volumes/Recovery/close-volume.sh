@@ -46,8 +46,12 @@ fi
 
 [ -e "$marker.empty" ] || remember empty
 ! is_taken || finish Taken
-[ -z "$mounted" ] && ! has_data || finish_open
-[ "$action" = close ] && [ ! -L "$path" ] || finish Closed
+if [ -n "$mounted" ] || has_data; then
+  finish_open
+fi
+if [ "$action" = survey ] || [ -L "$path" ]; then
+  finish Closed
+fi
 
 if [ -e "$path" ] && ! rmdir "$path" 2>/dev/null; then
   mv -T --backup=numbered -- "$path" "$old" || exit 1

@@ -41,18 +41,27 @@ has_data() {
 
 disk_of_path() { df --output=target -- "$path" 2>/dev/null | tail -n +2; }
 
+# Prints the device of the directory and its path there, as mountinfo writes them.
+location_of_path() (
+  escaped=$(printf '%s' "$path" | sed 's/ /\\040/g') longest=0
+  while read -r _ _ device root point _; do
+    point=${point%/}
+    case "$escaped/" in
+      "$point"/*) [ ${#point} -lt "$longest" ] || longest=${#point} location="$device ${root%/}${escaped#"$point"}" ;;
+    esac
+  done </proc/self/mountinfo
+  printf '%s\n' "$location"
+)
+
+# Prints the device, the root and the last part of the mount point.
+mounts_in() { cut -d ' ' -f 3-5 "$@" 2>/dev/null | sed -e 's, [^ ]*/\([^ /]*\)$, \1,' -e 's/^/:/'; }
+
 # Whether a container has mounted the directory. A disk also appears, under its own name, in each container that mounts its parent.
 is_in_container() {
   [ -d "$path" ] || return 1
-  { cat /proc/self/mountinfo && echo && cat /proc/[0-9]*/mountinfo; } 2>/dev/null | VOLUME=$path awk -v mounted="$mounted" '
-    function within(inner, outer) { return index(inner "/", outer "/") == 1 }
-    function plain(field) { gsub(/\\040/, " ", field); return field == "/" ? "" : field }
-    !NF { others = 1; next }
-    { root = $3 plain($4); point = plain($5); name = point; sub(/.*\//, "", name) }
-    !others { own[root, name] = mounted }
-    !others && within(ENVIRON["VOLUME"], point) && length(point) >= best { best = length(point); place = root substr(ENVIRON["VOLUME"], best + 1) }
-    others && place && within(root, place) && !own[root, name] { found = 1; exit }
-    END { exit !found }'
+  location=$(location_of_path) own=:
+  [ -z "$mounted" ] || own=$(mounts_in /proc/self/mountinfo | grep -F ":$location")
+  mounts_in /proc/[0-9]*/mountinfo | grep -F -e ":$location " -e ":$location/" | grep -qvxF "$own"
 }
 
 # Whether something has taken a volume that close-volume.sh has found empty. Its files have then not survived.
