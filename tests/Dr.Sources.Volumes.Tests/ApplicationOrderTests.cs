@@ -52,10 +52,10 @@ public sealed class ApplicationOrderTests
             next = queue.Join(2);
 
         cancelled.Dispose();
-        Assert.False(next.Begun.IsCompleted);
+        Assert.False(next.Started.IsCompleted);
         running.Dispose();
 
-        Assert.Equal((true, false), (next.Begun.IsCompleted, last.Begun.IsCompleted));
+        Assert.Equal((true, false), (next.Started.IsCompleted, last.Started.IsCompleted));
     }
 
     [Fact]

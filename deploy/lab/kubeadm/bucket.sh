@@ -23,5 +23,5 @@ case "${1:-}" in
     ;;
   limit) limit "$2" ;;
   sent) tc -s class show dev lo | awk '$1 == "Sent" { print $2 }' ;;
-  *) fail "there is no command '${1:-}'" "read the first lines of $0" ;;
+  *) fail "'${1:-}' is not a valid command" "read the first lines of $0" ;;
 esac

@@ -98,7 +98,7 @@ public sealed class StatusCommand : DrCommand
                 )
             );
             var scope =
-                summary.ControlPlaneSeconds is { } first
+                summary.ControlPlaneSeconds is > 0 and var first
                     ? $" for the last application, {Time(first)} for the control plane"
                 : summary.RestoreLacksVolumes ? " without the volumes"
                 : "";

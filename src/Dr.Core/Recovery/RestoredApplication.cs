@@ -1,6 +1,6 @@
 namespace Dr.Recovery;
 
-/// <summary>When one namespace with data came back in a rebuild.</summary>
+/// <summary>When one namespace with data was restored in a rebuild.</summary>
 /// <param name="Bytes">Of its files in the point.</param>
 public sealed record RestoredApplication(string Name, long Bytes)
 {

@@ -3,7 +3,7 @@ using Dr.Recovery;
 
 namespace Dr.Modules.Restores;
 
-/// <summary>Describes when the applications of a rebuild came back. Pure.</summary>
+/// <summary>Describes when the applications of a rebuild answered. Pure.</summary>
 public static class ApplicationText
 {
     public static IEnumerable<(string Name, string Text)> Lines(

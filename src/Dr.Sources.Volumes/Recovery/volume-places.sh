@@ -76,7 +76,7 @@ refuse_taken() {
   fi
 }
 
-# each_unfinished_stage COMMAND...: runs it with each directory in which another run has begun to restore this volume.
+# each_unfinished_stage COMMAND...: runs it with each directory in which another run has started to restore this volume.
 each_unfinished_stage() {
   for other in "${stage%%"$run"*}"run-????????T??????Z-??????"${stage#*"$run"}"; do
     # Hosts are claimed, so no other run is at work there. One that has staged a claim may be.

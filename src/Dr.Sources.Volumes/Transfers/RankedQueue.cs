@@ -19,24 +19,24 @@ internal sealed class RankedQueue(int atOnce)
         lock (_lock)
         {
             change();
-            var byState = _turns.ToLookup(turn => turn.Begun.IsCompleted);
+            var byState = _turns.ToLookup(turn => turn.Started.IsCompleted);
             foreach (var turn in byState[false].OrderBy(turn => turn.Rank).Take(atOnce - byState[true].Count()))
             {
-                turn.Begin();
+                turn.Start();
             }
         }
     }
 
     internal sealed class Turn(RankedQueue queue, int rank) : IDisposable
     {
-        private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public int Rank => rank;
 
-        public Task Begun => _begun.Task;
+        public Task Started => _started.Task;
 
         public void Dispose() => queue.Change(() => queue._turns.Remove(this));
 
-        internal void Begin() => _begun.SetResult();
+        internal void Start() => _started.SetResult();
     }
 }

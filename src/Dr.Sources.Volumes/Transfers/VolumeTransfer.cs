@@ -39,7 +39,7 @@ internal sealed class VolumeTransfer(
     public async Task<T> InTurnAsync<T>(Func<Task<T>> work, CancellationToken cancellationToken)
     {
         using var turn = Interlocked.Exchange(ref _reserved, null) ?? slots.Join(rank);
-        await turn.Begun.WaitAsync(cancellationToken);
+        await turn.Started.WaitAsync(cancellationToken);
         var result = await work();
         Advance(snapshot.Bytes);
         return result;
@@ -50,7 +50,7 @@ internal sealed class VolumeTransfer(
     public async Task RunAsync(long bytes, Func<Task> read, CancellationToken cancellationToken)
     {
         using var turn = bytes > SmallRead ? link.Join(rank) : null;
-        await (turn?.Begun ?? Task.CompletedTask).WaitAsync(cancellationToken);
+        await (turn?.Started ?? Task.CompletedTask).WaitAsync(cancellationToken);
         await read();
         Interlocked.Add(ref _read, bytes);
     }
