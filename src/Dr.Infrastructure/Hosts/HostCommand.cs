@@ -31,6 +31,9 @@ public sealed record HostCommand(IReadOnlyList<string> Arguments)
     /// <summary>While the command runs on an SSH host, that loopback port there leads to this loopback port here.</summary>
     public (int There, int Here)? Forward { get; init; }
 
+    /// <summary>That port uses the shared connection, which saves a login. If Dr is killed, the port stays for a minute.</summary>
+    public bool ForwardsLittle { get; init; }
+
     /// <summary>It gets an SSH connection of its own, because sshd allows only ten commands at once on the shared one.</summary>
     public bool IsLongLived { get; init; }
 

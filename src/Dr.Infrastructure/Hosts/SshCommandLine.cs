@@ -40,7 +40,7 @@ public sealed class SshCommandLine(string name, SshAccess access, string program
         return
         [
             program,
-            .. isLongLived || forward is not null ? s_notShared : [],
+            .. isLongLived ? s_notShared : [],
             .. Forwarding(forward),
             .. Options(),
             "--",
@@ -49,10 +49,14 @@ public sealed class SshCommandLine(string name, SshAccess access, string program
         ];
     }
 
+    /// <summary>Ends a forward on the shared connection, where it outlasts its command.</summary>
+    public IReadOnlyList<string> Cancelling((int There, int Here) forward) =>
+        [program, "-Ocancel", .. Forwarding(forward), .. Options(), "--", access.Address];
+
     /// <summary>Kills a process group on the host.</summary>
     public IReadOnlyList<string> Ending(string group) => Of(["kill", "-KILL", $"-{group}"]);
 
-    // ssh takes the first value of each option. The connection is not shared, because the forward must end with the command.
+    // ssh takes the first value of each option.
     private static string[] Forwarding((int There, int Here)? forward) =>
         forward is var (there, here)
             ? ["-oClearAllForwardings=no", "-oExitOnForwardFailure=yes", $"-R127.0.0.1:{there}:127.0.0.1:{here}"]

@@ -57,11 +57,24 @@ internal sealed partial class SshHost(string name, SshAccess access, TimeProvide
     public async Task<HostResult> RunAsync(HostCommand command, CancellationToken cancellationToken)
     {
         var marked = command with { OutputLimit = command.OutputLimit + MarkSize };
-        var child = marked.AsChild(_line.Of(command.Arguments, command.Forward, command.IsLongLived), clock);
-        var result = await RunAsync(child, cancellationToken) ?? throw command.Late(name);
-        return result.Error.StartsWith($"{Mark}{Absent}\n", StringComparison.Ordinal)
-            ? throw command.NotThere(name, null)
-            : result;
+        var isAlone = command.IsLongLived || command is { Forward: not null, ForwardsLittle: false };
+        var child = marked.AsChild(_line.Of(command.Arguments, command.Forward, isAlone), clock);
+        try
+        {
+            var result = await RunAsync(child, cancellationToken) ?? throw command.Late(name);
+            return result.Error.StartsWith($"{Mark}{Absent}\n", StringComparison.Ordinal)
+                ? throw command.NotThere(name, null)
+                : result;
+        }
+        finally
+        {
+            if (!isAlone && command.Forward is { } forward)
+            {
+                await new ChildProcess(_line.Cancelling(forward), clock) { Timeout = s_ending }.RunAsync(
+                    CancellationToken.None
+                );
+            }
+        }
     }
 
     public async Task PutAsync(string path, Stream content, CancellationToken cancellationToken)

@@ -18,7 +18,6 @@ namespace Dr.Sources.Kubeadm.Recovery;
 internal sealed class KubeadmSession
 {
     private static readonly TimeSpan s_certificateLifetime = TimeSpan.FromDays(1);
-    private readonly ClientCredentials _administrator;
 
     private KubeadmSession(
         KubeadmMaterial material,
@@ -36,7 +35,7 @@ internal sealed class KubeadmSession
                 .. inventory.RequiredEtcd.Members.Select(member => member.ClientUrl.GetLeftPart(UriPartial.Authority)),
             ],
         };
-        _administrator = material.Files.ApiCredentials(s_certificateLifetime, Clock, Random);
+
         EtcdCredentials = Settings.ExternalEtcd
             ? material.Files.EtcdClient
             : material.Files.EtcdCredentials("root", s_certificateLifetime, Clock, Random);
@@ -121,7 +120,8 @@ internal sealed class KubeadmSession
             {
                 Host = controlPlane.Address,
             },
-            _administrator,
+            // A new one each time, because the last application may take longer than a certificate lasts.
+            Material.Files.ApiCredentials(s_certificateLifetime, Clock, Random),
             Clock,
             cancellationToken
         );

@@ -18,6 +18,9 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
 {
     private const int MaxAttempts = 3;
 
+    // Below this size, an SSH login takes about as long as the transfer.
+    private const long SmallVolume = 32 << 20;
+
     private static readonly TimeSpan s_timeout = TimeSpan.FromDays(7);
 
     // To end restic, and to remove its cache.
@@ -175,7 +178,8 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
             s_timeout,
             s_grace,
             cancellationToken,
-            output
+            output,
+            readsLittle: target.Snapshot.Bytes < SmallVolume
         );
         var lines = HostSet.WithoutLogin(output.Kept).Split('\n').Where(line => !line.StartsWith('{'));
         return result.Succeeded

@@ -37,7 +37,8 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
         TimeSpan timeout,
         TimeSpan grace,
         CancellationToken cancellationToken,
-        Stream? output = null
+        Stream? output = null,
+        bool readsLittle = false
     )
     {
         return WithGatewayAsync(rights, RunScriptAsync);
@@ -54,6 +55,7 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
                 Pipes = output is null ? null : (new MemoryStream(Encoding.UTF8.GetBytes(secrets)), output),
                 OutputLimit = OutputLimit,
                 Forward = access.Forward,
+                ForwardsLittle = readsLittle,
                 Timeout = timeout,
                 Grace = grace,
             };

@@ -13,6 +13,8 @@ namespace Dr.Sources.Volumes.Retention;
 /// <summary>The files of all repositories, and the captures, for checking and copying them. Each is named by its SHA-256, so no password is needed.</summary>
 internal sealed class RepositoryObjects : ISharedObjects
 {
+    private const int RepositoriesAtOnce = 4;
+
     // By repository: a hash of its listing when it was last found complete. The service asks every few minutes.
     private readonly ConcurrentDictionary<string, long> _complete = new();
 
@@ -139,20 +141,24 @@ internal sealed class RepositoryObjects : ISharedObjects
         }
 
         var listing = await VolumesListing.ReadAsync(store, layout, cancellationToken);
-        var losses = new Dictionary<string, string?>();
+        var losses = new ConcurrentDictionary<string, string?>();
         foreach (var point in users)
         {
-            foreach (
-                var snapshots in VolumesFacts.Of(point.Manifest).AllSnapshots().GroupBy(snapshot => snapshot.Repository)
-            )
+            var byRepository = VolumesFacts.Of(point.Manifest).AllSnapshots().ToLookup(snapshot => snapshot.Repository);
+            await Parallel.ForEachAsync(
+                byRepository.Select(same => same.Key).Except(losses.Keys).Select(name => listing[name]).ToList(),
+                new ParallelOptions
+                {
+                    MaxDegreeOfParallelism = RepositoriesAtOnce,
+                    CancellationToken = cancellationToken,
+                },
+                async (stored, stop) =>
+                    losses[stored.Files.Repository] = await FindLossAsync(stored.Files, stored.Sizes, stop)
+            );
+            foreach (var snapshots in byRepository)
             {
                 var stored = listing[snapshots.Key];
-                if (!losses.TryGetValue(snapshots.Key, out var loss))
-                {
-                    loss = losses[snapshots.Key] = await FindLossAsync(stored.Files, stored.Sizes, cancellationToken);
-                }
-
-                if ((loss ?? stored.FindMissing(snapshots)) is { } detail)
+                if ((losses[snapshots.Key] ?? stored.FindMissing(snapshots)) is { } detail)
                 {
                     missing.TryAdd(point.Id, ResticCheck.Damaged(stored.Files, detail));
                 }
