@@ -85,6 +85,22 @@ public sealed class ApplicationOrderTests
     }
 
     [Fact]
+    public async Task A_large_application_leaves_the_link_to_a_small_one_only_while_that_uses_it()
+    {
+        var clock = new FakeTimeProvider();
+        var transfers = new VolumeTransfers(Plan(), clock);
+        transfers[s_site[^1]].Observe([1]);
+
+        var large = transfers[s_site[0]].RunAsync(MiB, () => Task.CompletedTask, TestContext.Current.CancellationToken);
+        var similar = transfers[s_site[2]]
+            .RunAsync(MiB, () => Task.CompletedTask, TestContext.Current.CancellationToken);
+
+        Assert.Equal((false, true), (large.IsCompleted, similar.IsCompleted));
+        clock.Advance(TimeSpan.FromSeconds(5));
+        await large;
+    }
+
+    [Fact]
     public void The_prediction_shares_the_link_and_lets_the_nodes_work_side_by_side() =>
         Assert.Equal(
             [new("wiki", 41), new("shop", 92), new("media", 993), new("_", 995)],

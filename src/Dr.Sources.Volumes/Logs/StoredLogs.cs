@@ -3,6 +3,7 @@ using Dr.Errors;
 using Dr.Infrastructure.FileSystem;
 using Dr.Json;
 using Dr.Modules.Restores;
+using Dr.Pipelines;
 using Dr.Pipelines.Age;
 using Dr.Segments;
 using Dr.Sources.Volumes.Format;
@@ -156,7 +157,13 @@ internal sealed class StoredLogs(SegmentReader segments, IReadOnlyList<Identity>
 /// <summary>A replay, and the store that has its bytes.</summary>
 internal sealed record LogInput(StoredLogs Logs, LogReplay Replay)
 {
+    /// <summary>Sees the bytes as they arrive; null for none.</summary>
+    public ITap? Tap { get; init; }
+
     /// <inheritdoc cref="StoredLogs.WriteAsync"/>
-    public Task WriteAsync(Stream output, CancellationToken cancellationToken) =>
-        Logs.WriteAsync(Replay, output, cancellationToken);
+    public async Task WriteAsync(Stream output, CancellationToken cancellationToken)
+    {
+        await using var observed = Tap is null ? null : new TapStream(output, Tap);
+        await Logs.WriteAsync(Replay, observed ?? output, cancellationToken);
+    }
 }

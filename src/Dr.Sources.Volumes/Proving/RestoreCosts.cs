@@ -27,6 +27,8 @@ internal sealed class RestoreCosts(
     // restic reads all directories to find the files, to set their metadata, and to verify them.
     private const int Walks = 3;
 
+    // By digest: the stored size of the programs of a database.
+    private readonly Dictionary<string, long> _programs = [];
     private (double PerFile, double PerByte)? _disk;
 
     /// <summary>The applications share the link in their order, and the nodes work side by side. Pure.</summary>
@@ -57,30 +59,53 @@ internal sealed class RestoreCosts(
         CancellationToken cancellationToken
     )
     {
+        var restic = await repositories.OpenAsync(snapshot);
+
+        // Its node fetches these to recover a database.
+        var programs = 0L;
+        foreach (
+            var each in (snapshot.Databases ?? [])
+                .Where(database => database.Member is { Role: not MemberRole.Replica })
+                .Select(database => database.Programs)
+                .OfType<StoredPrograms>()
+        )
+        {
+            programs += _programs.TryGetValue(each.Digest, out var known)
+                ? known
+                : _programs[each.Digest] =
+                    await FindStoredSizeAsync(restic, each.Snapshot, cancellationToken) ?? each.Bytes;
+        }
+
         var atMost = Math.Min(snapshot.Bytes, listing[snapshot.Repository].Sizes.Values.Sum());
         if (snapshot is { Bytes: < LargeBytes, Files: < ManyFiles })
         {
-            return new(snapshot, atMost, startSeconds);
+            return new(snapshot, atMost + programs, startSeconds);
         }
 
-        var restic = await repositories.OpenAsync(snapshot);
         var startedAt = clock.GetTimestamp();
-        var result = await restic.ReadAsync(
-            ["stats", "--mode=raw-data", "--json", snapshot.Snapshot],
-            null,
-            cancellationToken
-        );
+        var stored = await FindStoredSizeAsync(restic, snapshot.Snapshot, cancellationToken);
         var walk = clock.GetElapsedTime(startedAt).TotalSeconds;
-        var stored = result.Succeeded ? (long?)ResticOutput.Parse(result.Output.Trim())?["total_size"] : null;
         var (perFile, perByte) = _disk ??= (
             TimeFiles(ProbeFiles, 1) / ProbeFiles,
             TimeFiles(1, ProbeBytes) / ProbeBytes
         );
         return new(
             snapshot,
-            stored ?? atMost,
+            (stored ?? atMost) + programs,
             startSeconds + (Walks * walk) + (snapshot.Files * perFile) + (snapshot.Bytes * perByte)
         );
+    }
+
+    private static async Task<long?> FindStoredSizeAsync(
+        LocalRestic restic,
+        string snapshot,
+        CancellationToken cancellationToken
+    )
+    {
+        var result = await restic.ReadAsync(["stats", "--mode=raw-data", "--json", snapshot], null, cancellationToken);
+        return result.Succeeded && (long?)ResticOutput.Parse(result.Output.Trim())?["total_size"] is > 0 and var size
+            ? size
+            : null;
     }
 
     // As a restore does, it hashes, writes, sets the metadata, and reads back.

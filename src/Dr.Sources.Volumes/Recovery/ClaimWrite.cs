@@ -44,7 +44,7 @@ internal sealed class ClaimWrite(
         NodeRestic node;
         try
         {
-            node = await connect(pod.Node!);
+            node = (await connect(pod.Node!)).With(transfer);
         }
         catch (HostException) when (fill is { Mode: FillMode.RetainedStorage, Replaces: false })
         {

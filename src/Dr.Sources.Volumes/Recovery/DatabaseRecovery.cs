@@ -158,6 +158,9 @@ internal sealed class DatabaseRecovery(
         var servers = staged.ConvertAll(ServerOf);
         var log = database.Log?.Replay is { } replay
             ? new LogInput(StoredLogs.Of(source, context.Folder), replay)
+            {
+                Tap = volumes[database.First.Name].Node.Reads,
+            }
             : null;
         var recovered = await RecoveryOf(database)
             .RecoverAsync(new(database, servers[0], servers[1..], clock.GetUtcNow()) { Log = log }, cancellationToken);

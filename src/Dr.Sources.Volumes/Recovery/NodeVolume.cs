@@ -26,7 +26,7 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
     // To end restic, and to remove its cache.
     private static readonly TimeSpan s_grace = TimeSpan.FromMinutes(1);
 
-    /// <summary>Null unless it shares the link with other volumes.</summary>
+    /// <summary>Takes its progress; null if that is not shown.</summary>
     public VolumeTransfer? Transfer { get; init; }
 
     /// <summary>Whether its files stay if restic fails. They always stay if it is interrupted.</summary>
@@ -169,10 +169,7 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
         var from = $"{target.Snapshot.Snapshot}:{Path.GetDirectoryName(target.Snapshot.SnapshotPath)}";
         await using var output = Transfer?.OpenOutput() ?? new("", TimeProvider.System, _ => { });
         var result = await node.RunAsync(
-            GatewayRights.Read with
-            {
-                Reads = Transfer,
-            },
+            GatewayRights.Read,
             VolumeScripts.Stage,
             [.. Parameters, from, keep ? "keep" : ""],
             s_timeout,

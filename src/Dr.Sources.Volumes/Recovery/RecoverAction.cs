@@ -6,6 +6,7 @@ using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Restic;
+using Dr.Sources.Volumes.Transfers;
 
 namespace Dr.Sources.Volumes.Recovery;
 
@@ -14,6 +15,7 @@ internal sealed class RecoverAction(
     VolumeTools tools,
     EngineCatalog engines,
     HostRestics restics,
+    VolumeTransfers transfers,
     RestoreSource.FromPoint source
 ) : IStepAction
 {
@@ -39,7 +41,7 @@ internal sealed class RecoverAction(
                 var volumes = new Dictionary<string, StagedVolume>();
                 foreach (var target in targets)
                 {
-                    var node = await restics.OpenAsync(target, cancellationToken);
+                    var node = (await restics.OpenAsync(target, cancellationToken)).With(transfers[target.Snapshot]);
                     volumes[target.Snapshot.Name] = new(node, new NodeVolume(plan.Run, target, node.Folder));
                 }
 

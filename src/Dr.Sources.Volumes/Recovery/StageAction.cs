@@ -56,7 +56,7 @@ internal sealed class StageAction(HostRestics restics, VolumeTransfers transfers
         var transfer = transfers[target.Snapshot];
         try
         {
-            var node = await restics.OpenAsync(target, cancellationToken);
+            var node = (await restics.OpenAsync(target, cancellationToken)).With(transfer);
             var volume = new NodeVolume(plan.Run, target, entry.Directory)
             {
                 Transfer = transfer,

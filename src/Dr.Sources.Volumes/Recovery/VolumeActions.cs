@@ -56,7 +56,7 @@ internal sealed class VolumeActions(
         return new(
             transfers,
             new(_restics, transfers, CheckOf(plan.Inventory.Rollback)),
-            new(tools, engines, _restics, point),
+            new(tools, engines, _restics, transfers, point),
             new(_hosts, CheckOf(beforeStop: null)),
             new(tools, engines, point, _api, transfers),
             new(_api)

@@ -72,8 +72,7 @@ each_unfinished_stage take_over 2>/dev/null
 set -- "$source"
 lacking=
 export RESTIC_PROGRESS_FPS=1
-# A request waits at the gateway for as long as other volumes go first.
-until stock restore "$@" --target "$stage/files" --delete --sparse --verify --json --no-lock --stuck-request-timeout 168h 2>"$work/errors"; do
+until stock restore "$@" --target "$stage/files" --delete --sparse --verify --json --no-lock 2>"$work/errors"; do
   count=$#
   lacking="$lacking $(refused '\(Set\)')"
   for attribute in $(refused '\(Set\|Remove\)'); do

@@ -26,6 +26,11 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
 
     public ResticFiles Files => local.Files;
 
+    /// <inheritdoc cref="GatewayRights.Reads"/>
+    public IPackReads? Reads { get; private init; }
+
+    public NodeRestic With(IPackReads? reads) => new(host, folder, local, random) { Reads = reads };
+
     /// <summary>Runs a script in which <c>stock ARGUMENT…</c> calls restic, and <c>$work</c> is a private folder.</summary>
     /// <param name="grace">How long the script needs to finish after restic was killed.</param>
     /// <param name="output">See <see cref="HostCommand.Pipes"/>; null to return the output.</param>
@@ -75,7 +80,7 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
     /// <exception cref="Errors.DrException">The store failed.</exception>
     public async Task<T> WithGatewayAsync<T>(GatewayRights rights, Func<RepositoryAccess, Task<T>> run)
     {
-        await using var gateway = new ResticGateway(local.Files, rights, random);
+        await using var gateway = new ResticGateway(local.Files, rights with { Reads = Reads }, random);
         for (var attempt = 1; ; attempt++)
         {
             var port = HostSet.IsOverSsh(host) ? RandomPort() : gateway.Port;

@@ -44,5 +44,6 @@ stock() {
 exec_restic() {
   unset RESTIC_PASSWORD_FILE RESTIC_PASSWORD_COMMAND RESTIC_REPOSITORY_FILE
   export RESTIC_REPOSITORY="$url" RESTIC_PASSWORD="$password" RESTIC_REST_USERNAME="$user" RESTIC_REST_PASSWORD="$token" TMPDIR="$work"
-  exec "$folder/restic" --cache-dir "$work" --quiet "$@"
+  # A request waits at the gateway for as long as other volumes go first.
+  exec "$folder/restic" --cache-dir "$work" --quiet --stuck-request-timeout 168h "$@"
 }

@@ -18,18 +18,27 @@ internal sealed class VolumeTransfer(
     // The directories and small files of one volume must not wait for the packs of another.
     private const int SmallRead = 256 << 10;
 
+    // Longer than the time between two runs of restic for one database.
+    private static readonly TimeSpan s_idle = TimeSpan.FromSeconds(5);
+
     private RankedQueue.Turn? _reserved;
+    private long _activeAt;
     private long _read;
     private long _sent;
     private long _written;
 
     public VolumeSnapshot Snapshot => snapshot;
 
+    /// <summary>While one of these uses the link, it starts no large read.</summary>
+    public IReadOnlyList<VolumeTransfer> YieldsTo { get; init; } = [];
+
     /// <summary>Bytes of its files that are on the node.</summary>
     public long Done { get; private set; }
 
     /// <summary>What this process has fetched. restic writes nothing until a whole pack has arrived, so the bytes on their way count too.</summary>
     public long Fetched => Math.Max(_sent, _written);
+
+    private bool IsActive => _activeAt != 0 && clock.GetElapsedTime(_activeAt) < s_idle;
 
     /// <summary>Joins the queue now, so that the order does not depend on which step starts first.</summary>
     public void Reserve() => _reserved = slots.Join(rank);
@@ -40,6 +49,7 @@ internal sealed class VolumeTransfer(
     {
         using var turn = Interlocked.Exchange(ref _reserved, null) ?? slots.Join(rank);
         await turn.Started.WaitAsync(cancellationToken);
+        _activeAt = clock.GetTimestamp();
         var result = await work();
         Advance(snapshot.Bytes);
         return result;
@@ -49,13 +59,22 @@ internal sealed class VolumeTransfer(
 
     public async Task RunAsync(long bytes, Func<Task> read, CancellationToken cancellationToken)
     {
+        while (bytes > SmallRead && YieldsTo.Any(other => other.IsActive))
+        {
+            await Task.Delay(s_idle / 10, clock, cancellationToken);
+        }
+
         using var turn = bytes > SmallRead ? link.Join(rank) : null;
         await (turn?.Started ?? Task.CompletedTask).WaitAsync(cancellationToken);
         await read();
         Interlocked.Add(ref _read, bytes);
     }
 
-    public void Observe(ReadOnlySpan<byte> bytes) => Interlocked.Add(ref _sent, bytes.Length);
+    public void Observe(ReadOnlySpan<byte> bytes)
+    {
+        _activeAt = clock.GetTimestamp();
+        Interlocked.Add(ref _sent, bytes.Length);
+    }
 
     private void Advance(long bytes)
     {

@@ -16,6 +16,10 @@ internal sealed class VolumeTransfers
     private const int VolumesPerNode = 3;
     private const int LeastHelperPods = 4;
 
+    // A large application loses little by leaving the whole link to much smaller ones, and they would get only a sixth of it otherwise.
+    private const int MuchSmaller = 4;
+    private const long Large = 128 << 20;
+
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
     private readonly OrderedDictionary<string, VolumeTransfer> _transfers = [];
@@ -33,6 +37,10 @@ internal sealed class VolumeTransfers
             .Targets.Select(target => target.Host)
             .Distinct()
             .ToDictionary(host => host, _ => new RankedQueue(VolumesPerNode));
+        var sizes = volumes
+            .Snapshots()
+            .GroupBy(snapshot => snapshot.Application())
+            .ToDictionary(same => same.Key, same => same.Sum(snapshot => snapshot.Bytes));
         var unreserved = plan
             .Steps.Where(step => step.Action == RebuildSteps.Application)
             .Select(RebuildSteps.ApplicationOf)
@@ -40,7 +48,14 @@ internal sealed class VolumeTransfers
         foreach (var (rank, snapshot) in ApplicationOrder.OfVolumes(volumes, plan.Inventory.RequiredVolumes).Index())
         {
             var target = volumes.Targets.FirstOrDefault(target => target.Snapshot.Name == snapshot.Name);
-            _transfers[snapshot.Name] = new(snapshot, rank, link, target is null ? helpers : nodes[target.Host], clock);
+            var size = sizes[snapshot.Application()];
+            _transfers[snapshot.Name] = new(snapshot, rank, link, target is null ? helpers : nodes[target.Host], clock)
+            {
+                YieldsTo =
+                    volumes.IsRebuild && size >= Large
+                        ? [.. All.Where(earlier => sizes[earlier.Snapshot.Application()] <= size / MuchSmaller)]
+                        : [],
+            };
 
             // Claims are filled a few at a time, so only one keeps the place of its application.
             if (target is not null || unreserved.Remove(snapshot.Application()))
