@@ -39,6 +39,6 @@ probe() {
 "$LAB" down
 rm -rf "$WORK" "$RESULTS"
 mkdir -p "$WORK" "$RESULTS"
-trap 'touch "$WORK/stop"; jobs -p | xargs -r kill || true; "$LAB" down; wait; rm -rf "$WORK"' EXIT
+trap 'touch "$WORK/stop"; jobs -p | xargs -r kill 2>/dev/null || true; "$LAB" down; wait; rm -rf "$WORK"' EXIT
 cd "$WORK" || exit
 install_gitea >&2

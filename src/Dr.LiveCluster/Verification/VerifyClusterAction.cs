@@ -1,7 +1,6 @@
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.LiveCluster.Rebuild;
-using Dr.Recovery;
 using Dr.Recovery.Running;
 
 namespace Dr.LiveCluster.Verification;

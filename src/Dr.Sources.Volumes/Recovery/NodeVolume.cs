@@ -92,7 +92,8 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
             {
                 if (attempt == MaxAttempts || !await node.Files.WasPrunedAsync(indexes.Keys, cancellationToken))
                 {
-                    await (KeepsPartial ? Task.CompletedTask : DiscardAsync(node.Host, cancellationToken));
+                    var discard = HostCommand.Syncing(VolumeScripts.DiscardPartial, Parameters);
+                    await (KeepsPartial ? Task.CompletedTask : node.Host.RunAsync(discard, cancellationToken));
                     throw;
                 }
             }

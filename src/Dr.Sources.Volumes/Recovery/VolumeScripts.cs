@@ -25,6 +25,8 @@ internal static class VolumeScripts
 
     public static readonly string Discard = Places + "rm -rf -- \"$stage\"";
 
+    public static readonly string DiscardPartial = Places + "[ -e \"$stage/staged\" ] || rm -rf -- \"$stage\"";
+
     public static readonly string Recovery = Places + EmbeddedScript.Read(typeof(VolumeScripts), "recovery-state.sh");
 
     public static readonly string Place = Places + EmbeddedScript.Read(typeof(VolumeScripts), "place-volume.sh");
