@@ -71,7 +71,7 @@ is_taken() {
 
 refuse_taken() {
   if is_taken; then
-    echo "$path was empty when this run began, and is in use or has other files now; to restore it, stop its pods and move those files away" >&2
+    echo "$path was empty when this run began, and is in use or has other files now. To restore it, stop its pods and move those files away" >&2
     exit 1
   fi
 }
