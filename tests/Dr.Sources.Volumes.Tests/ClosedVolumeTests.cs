@@ -64,6 +64,16 @@ public sealed class ClosedVolumeTests : IDisposable
     }
 
     [Fact]
+    public async Task Files_that_were_put_in_place_count_only_while_their_directory_is_there()
+    {
+        await StageAndPlaceAsync("data");
+        await Volume.RequirePlacedAsync(_host, Cancellation);
+        await ShellAsync("mv data elsewhere");
+
+        await Assert.ThrowsAsync<HostException>(() => Volume.RequirePlacedAsync(_host, Cancellation));
+    }
+
+    [Fact]
     public async Task Surviving_files_stay_available()
     {
         await ShellAsync("mkdir data; touch data/newer");

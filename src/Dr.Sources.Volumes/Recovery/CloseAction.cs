@@ -29,7 +29,20 @@ internal sealed class CloseAction(HostSet hosts, TargetApi api, Func<RestorePlan
         {
             context.Report($"restoring {string.Join(", ", early)} before the control plane");
             var first = plan with { Volumes = volumes.Of(early) with { Fills = [] } };
-            await filesOf(first).PlaceAsync(new(context with { Plan = first }), cancellationToken);
+            try
+            {
+                await filesOf(first).PlaceAsync(new(context with { Plan = first }), cancellationToken);
+            }
+            // restic's errors may name files, and the evidence of a drill has the error of each step without encryption.
+            catch (HostException exception) when (plan.Kind.IsIsolated && !exception.IsUnreachable)
+            {
+                context.Report(exception.Message);
+                throw new HostException(
+                    $"cannot restore the volumes of {string.Join(", ", early)}: the progress of this step has the cause",
+                    exception.Hint
+                );
+            }
+
             gates = await CloseAsync();
         }
 

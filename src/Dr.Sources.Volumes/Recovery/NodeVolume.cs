@@ -132,6 +132,14 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
             )
         ).Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
+    /// <exception cref="HostException">The disk that has got its files is no longer there, or the host cannot be reached.</exception>
+    public Task RequirePlacedAsync(IHost host, CancellationToken cancellationToken) =>
+        host.RequireAsync(
+            $"find the files of {target.Snapshot.Name}",
+            HostCommand.Shell(VolumeScripts.Places + "require_placed", Parameters),
+            cancellationToken
+        );
+
     /// <summary>Removes the staged files of a run that will not be resumed.</summary>
     public Task DiscardAsync(IHost host, CancellationToken cancellationToken) =>
         host.RequireAsync(

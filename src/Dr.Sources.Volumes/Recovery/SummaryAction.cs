@@ -1,3 +1,5 @@
+using Dr.Findings;
+using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
 using Dr.Recovery;
@@ -7,7 +9,7 @@ using Dr.Sources.Volumes.Planning;
 namespace Dr.Sources.Volumes.Recovery;
 
 /// <summary>Joins what the applications of a rebuild have restored, and reports the volumes that have no step.</summary>
-internal sealed class SummaryAction : IStepAction
+internal sealed class SummaryAction(HostSet hosts) : IStepAction
 {
     public string Name => RebuildSteps.Summary;
 
@@ -38,7 +40,7 @@ internal sealed class SummaryAction : IStepAction
         };
     }
 
-    public Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var volumes = context.Plan.RequiredVolumes;
         var all = StepsOf(context.Plan).Select(context.Facts<ApplicationFacts>).ToList();
@@ -58,16 +60,44 @@ internal sealed class SummaryAction : IStepAction
             Consistency = Join(part => part.Consistency) ?? [],
             Databases = Join(part => part.Databases),
         };
-        return Task.FromResult(
-            StepOutcome.With(
-                $"{all.Count(facts => facts.Application.AnsweredAt is not null)} of {HumanText.Count(all.Count, "application")} serving",
-                joined,
-                [.. volumes.Homeless.Select(MoveAction.Homeless), .. volumes.Skipped, .. volumes.Warnings]
-            )
+        var lost = await FindLostAsync(context.Plan, joined.RestoredVolumes, cancellationToken);
+        return StepOutcome.With(
+            $"{all.Count(facts => facts.Application.AnsweredAt is not null)} of {HumanText.Count(all.Count, "application")} answered",
+            joined with
+            {
+                RestoredVolumes = [.. joined.RestoredVolumes.Except(lost.Keys)],
+            },
+            [.. volumes.Homeless.Select(MoveAction.Homeless), .. volumes.Skipped, .. volumes.Warnings, .. lost.Values]
         );
 
         List<T>? Join<T>(Func<VolumesObservation, IEnumerable<T>?> member) =>
             parts.SelectMany(part => member(part) ?? []).ToList() is [_, ..] items ? items : null;
+    }
+
+    // A node may have rebooted without its disk while the last application took hours.
+    private async Task<Dictionary<string, Finding>> FindLostAsync(
+        RestorePlan plan,
+        IReadOnlyList<string> restored,
+        CancellationToken cancellationToken
+    )
+    {
+        var lost = new Dictionary<string, Finding>();
+        foreach (var target in plan.RequiredVolumes.Targets.IntersectBy(restored, target => target.Volume))
+        {
+            try
+            {
+                await new NodeVolume(plan.Run, target, plan.Inventory.Host(target.Host).Directory).RequirePlacedAsync(
+                    hosts[target.Host],
+                    cancellationToken
+                );
+            }
+            catch (HostException exception)
+            {
+                lost[target.Volume] = NodeVolume.Failed(plan, target.Snapshot, exception);
+            }
+        }
+
+        return lost;
     }
 
     private static IEnumerable<string> StepsOf(RestorePlan plan) =>

@@ -37,7 +37,7 @@ internal sealed class VolumeActions(
             new MountsAction(_hosts),
             new BlockAction(_hosts, _api),
             new ApplicationAction(files, databases, _api, setup.Clock),
-            new SummaryAction(),
+            new SummaryAction(_hosts),
             new FillAction(tools, engines, point, _api, files.Transfers) { OnlyStages = true },
             new DiscardAction(tools, setup, _api),
             new PrestoreAction(backup, _api),

@@ -16,13 +16,6 @@ give_up() {
   exit 1
 }
 
-# A disk may be missing after a reboot, or another may hide it.
-is_still_there() {
-  disk=$(cat "$marker")
-  [ -z "$kubelet" ] && [ -n "$disk" ] && [ "$disk" != "$(disk_of_path)" ] || return 0
-  mountpoint -q "$disk" && has_data
-}
-
 keep() {
   rm -rf "$stage"
   echo kept
@@ -30,10 +23,7 @@ keep() {
 }
 
 if [ -e "$marker" ]; then
-  if ! is_still_there; then
-    echo "the restored files are no longer in $path; mount the disk that was at $disk, and restart its pods" >&2
-    exit 1
-  fi
+  require_placed
   echo placed
   exit
 fi

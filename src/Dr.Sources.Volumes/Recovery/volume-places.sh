@@ -41,6 +41,16 @@ has_data() {
 
 disk_of_path() { df --output=target -- "$path" 2>/dev/null | tail -n +2; }
 
+# A disk may be missing after a reboot, or another may hide it.
+require_placed() {
+  disk=$(cat "$marker") || exit 1
+  [ -z "$kubelet" ] && [ -n "$disk" ] && [ "$disk" != "$(disk_of_path)" ] || return 0
+  if ! mountpoint -q "$disk" || ! has_data; then
+    echo "the restored files are no longer in $path; mount the disk that was at $disk, and restart its pods" >&2
+    exit 1
+  fi
+}
+
 # Prints the device of the directory and its path there, as mountinfo writes them.
 location_of_path() (
   escaped=$(printf '%s' "$path" | sed 's/ /\\040/g') longest=0
