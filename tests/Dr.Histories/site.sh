@@ -8,7 +8,7 @@ unset http_proxy https_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY all_proxy
 export HOME=/mnt/home TMPDIR=/mnt/tmp KUBECONFIG=/mnt/admin.conf DR_CONFIG=/mnt/dr.yaml AWS_EC2_METADATA_DISABLED=true NO_COLOR=1
 # Short-lived .NET processes spend much of their CPU time compiling.
 export DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCounting=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 DOTNET_EnableDiagnostics=0
-export PATH=$DR_PROGRAMS:$DR_CACHE/etcd/3.5.16:$DR_CACHE/kubernetes/1.34.3/bin:$DR_CACHE/mariadb/10.11/bin:$DR_CACHE/restic/bin:/usr/sbin:/usr/bin
+export PATH=$DR_PROGRAMS:/mnt/slow/bin:$DR_CACHE/etcd/3.5.16:$DR_CACHE/kubernetes/1.34.3/bin:$DR_CACHE/mariadb/10.11/bin:$DR_CACHE/restic/bin:/usr/sbin:/usr/bin
 # shellcheck source=tests/Dr.Histories/ledger.sh
 source "$(dirname "${BASH_SOURCE[0]}")/ledger.sh"
 # shellcheck source=tests/Dr.Histories/payments.sh
@@ -78,7 +78,7 @@ start_node2() { start_node 2; }
 start_node() {
   mkdir -p "hosts/node$1" hosts/node
   spawn "node$1" unshare --mount sh -c "mount --bind hosts/node$1 hosts/node && exec \"\$@\"" node \
-    env LD_LIBRARY_PATH="$DR_CACHE/sshd" "$DR_CACHE/sshd/sshd" -D -e -f /dev/null -h /mnt/host.key -o "SetEnv PATH=/mnt/slow/bin:/usr/sbin:/usr/bin" \
+    env LD_LIBRARY_PATH="$DR_CACHE/sshd" "$DR_CACHE/sshd/sshd" -D -e -f /dev/null -h /mnt/host.key -o "SetEnv PATH=/usr/sbin:/usr/bin" \
     -o "ListenAddress 127.0.1.$1" -o "AuthorizedKeysFile /mnt/home/.ssh/id_ed25519.pub" -o "PidFile none" -o "StrictModes no"
   await ssh "127.0.1.$1" true
   for uid in $(find kubelet/pods -name "on-node$1" -printf '%P\n' | cut -d / -f 1); do mount_for "$1" "$uid"; done

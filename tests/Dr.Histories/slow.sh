@@ -1,19 +1,22 @@
 # shellcheck shell=bash
-# Sourced by site.sh. The volume logs is slow on demand: a backup lists it before and after the upload, and the nodes' find waits then.
+# Sourced by site.sh. The volume logs is slow on demand: its restic waits, before or after the upload.
 
 create_slow_disk() {
   mkdir -p slow/bin
-  cat >slow/bin/find <<'SCRIPT'
+  ln -s "$DR_CACHE/restic/bin/restic" slow/stock
+  cat >slow/bin/restic <<'SCRIPT'
 #!/bin/sh
-snapshots=/mnt/primary/dr/site/volumes/namespaces/other/volumes/snapshots
-is_slow() { [ -e /mnt/slow/before-upload ] || /usr/bin/find $snapshots -type f -newer /mnt/slow/after-upload 2>/dev/null | grep -q .; }
-if [ "$1" = /mnt/volumes/logs/ ] && is_slow; then
-  touch /mnt/slow/waiting
-  while [ -e /mnt/slow/before-upload ] || [ -e /mnt/slow/after-upload ]; do sleep 0.2; done
-fi
-exec /usr/bin/find "$@"
+case "$* " in *' backup '*--tag=*other/logs' '*) ;; *) exec /mnt/slow/stock "$@" ;; esac
+wait_while() { while [ -e "/mnt/slow/$1" ]; do touch /mnt/slow/waiting && sleep 0.2; done; }
+wait_while before-upload
+/mnt/slow/stock "$@"
+code=$?
+wait_while after-upload
+exit $code
 SCRIPT
-  chmod +x slow/bin/find
+  chmod +x slow/bin/restic
+  # Dr would prefer the restic of its package.
+  [ ! -d "$DR_PROGRAMS/restic" ] || mount -t tmpfs none "$DR_PROGRAMS/restic"
 }
 
 # slow_down before-upload|after-upload
