@@ -18,7 +18,7 @@ packages_of() {
 
 install_mysql() {
   local version="$1" target="$DR_CACHE/mysql/$1" packages work
-  [ -x "$target/bin/mysqlbinlog" ] && return
+  [ -x "$target/bin/mysqldump" ] && return
   packages="$(packages_of "$version")"
   say "mysql $version: fetching it"
   mkdir -p "$DR_CACHE/mysql"
@@ -28,11 +28,11 @@ install_mysql() {
   # shellcheck disable=SC2086 # the list must be split into words
   fetch_conda "MySQL $version" "$work/all" $packages
   mkdir -p "$work"/whole/{bin,lib,share}
-  cp "$work"/all/bin/{mysqld,mysql,mysqlbinlog} "$work/whole/bin/"
+  cp "$work"/all/bin/{mysqld,mysql,mysqlbinlog,mysqldump} "$work/whole/bin/"
   cp -R "$work/all/share/mysql" "$work/whole/share/"
   cp -R "$work/all/lib/plugin" "$work/whole/lib/"
   # Most of the other libraries are needed only for development.
-  ldd "$work"/all/bin/{mysqld,mysql,mysqlbinlog} | sed -n 's#.*=> \([^ ]*/all/[^ ]*\) .*#\1#p' | sort -u | xargs cp -t "$work/whole/lib/"
+  ldd "$work"/all/bin/{mysqld,mysql,mysqlbinlog,mysqldump} | sed -n 's#.*=> \([^ ]*/all/[^ ]*\) .*#\1#p' | sort -u | xargs cp -t "$work/whole/lib/"
   # The rename is atomic, so an interrupted run leaves no partial version.
   rm -rf "$target"
   mv "$work/whole" "$target"

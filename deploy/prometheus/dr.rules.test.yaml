@@ -191,3 +191,18 @@ tests:
               summary: "production: the copy offsite is 2h 0m 0s behind."
               description: run dr-service copy to see the cause
               runbook: alerts.md#copies
+
+  - name: one application is not protected, and another needs attention
+    interval: 5m
+    input_series:
+      - { series: 'dr_application_state{cluster="production",namespace="shop"}', values: "2x24" }
+      - { series: 'dr_application_state{cluster="production",namespace="wiki"}', values: "1x24" }
+    alert_rule_test:
+      - eval_time: 90m
+        alertname: DrApplicationUnprotected
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: production, namespace: shop }
+            exp_annotations:
+              summary: "production: the application in the namespace shop is not protected."
+              description: run dr-restore status --cluster production -n shop
+              runbook: alerts.md#volumes

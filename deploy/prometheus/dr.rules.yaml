@@ -29,6 +29,15 @@ groups:
           description: "check the service's page or log to find out why the last backup or its proof failed"
           runbook: alerts.md#an-objective-is-missed
 
+      - alert: DrApplicationUnprotected
+        expr: dr_application_state == 2
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.cluster }}: the application in the namespace {{ $labels.namespace }} is not protected."
+          description: "run dr-restore status --cluster {{ $labels.cluster }} -n {{ $labels.namespace }}"
+          runbook: alerts.md#volumes
+
       # After 36 hours, a new installation has had its first nightly run.
       - alert: DrNothingProven
         expr: dr_recovery_point_objective_seconds unless on (cluster) dr_recovery_point_age_seconds

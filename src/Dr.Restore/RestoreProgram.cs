@@ -41,6 +41,7 @@ internal static class RestoreProgram
             new ShowCommand(environment),
             new LsCommand(environment),
             new GetCommand(environment),
+            new SqlCommand(environment),
             new DiffCommand(environment),
             new HistoryCommand(environment),
             new RestoreCommand(environment),

@@ -204,11 +204,16 @@ public sealed class KubernetesModule : ISourceModule
                     : string.Join(
                         ", ",
                         objects.LeftOut.Select(rule =>
-                            $"{HumanText.Count(rule.Value, "object")} {RestoreRules.Describe(rule.Key)}"
+                            $"{HumanText.Count(rule.Value, "object")} {RestoreRules.Describe(rule.Key)}{NamesOf(objects, rule.Key)}"
                         )
                     )
             ),
         ];
+
+    private static string NamesOf(ObjectsObservation objects, string rule) =>
+        rule == RestoreRules.NotSelected.Code && objects.NotSelected is { } names
+            ? $" ({string.Join(", ", names)}{(objects.LeftOut[rule] > names.Count ? " and others" : "")})"
+            : "";
 
     private static IEnumerable<(string, string)> Unless(int count, string what) =>
         count == 0 ? [] : [(what, $"{count}")];

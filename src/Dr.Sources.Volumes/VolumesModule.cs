@@ -12,6 +12,7 @@ using Dr.Proofs;
 using Dr.Recovery;
 using Dr.Retention;
 using Dr.Runs;
+using Dr.Signing;
 using Dr.Sources.Volumes.Browsing;
 using Dr.Sources.Volumes.Capture;
 using Dr.Sources.Volumes.Databases;
@@ -110,36 +111,10 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
 
     public IDatabaseLogs DatabaseLogs => new VolumeLogs(tools, Engines);
 
-    public async Task<IReadOnlyList<Finding>> CheckSharedAsync(
+    public Task<IReadOnlyList<Finding>> CheckSharedAsync(
         RestoreSource.FromPoint source,
         CancellationToken cancellationToken
-    )
-    {
-        if (tools.Program is null)
-        {
-            return
-            [
-                new Finding(
-                    Severity.Warning,
-                    Codes.Volumes.NoRestic,
-                    "restic",
-                    "the volume data was not opened: restic is not installed on this machine",
-                    VolumeTools.InstallHint
-                ),
-            ];
-        }
-
-        var repositories = new PointRepositories(tools, source, null, cancellationToken);
-        var findings = new List<Finding?>();
-        foreach (
-            var snapshot in VolumesFacts.Of(source.Point.Manifest).Snapshots.DistinctBy(snapshot => snapshot.Repository)
-        )
-        {
-            findings.Add(await ResticCheck.RunAsync(await repositories.OpenAsync(snapshot), null, cancellationToken));
-        }
-
-        return [.. findings.OfType<Finding>()];
-    }
+    ) => ResticCheck.RunAllAsync(tools, source, cancellationToken);
 
     public bool HasCaptures => true;
 
@@ -151,6 +126,12 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
         (await new CaptureLog(store, layout, []).ListAsync(null, cancellationToken)).Max(same =>
             (DateTimeOffset?)same.First().CompletedAt
         );
+
+    public IApplicationCatalog ApplicationsIn(
+        IObjectReader store,
+        StoreLayout layout,
+        IReadOnlyList<TrustedKey> trusted
+    ) => new ApplicationCatalog(Engines, store, layout, trusted);
 
     public Task<AddedCaptures> AddCapturesAsync(CaptureQuery query, CancellationToken cancellationToken) =>
         new LaterCaptures(query).AddAsync(cancellationToken);
@@ -266,6 +247,8 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
 
     public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) =>
         new VolumeBrowser(tools, source, scratch);
+
+    public IDatabaseCopy OpenDatabase(DatabaseRequest request) => new DatabaseCopy(tools, Engines, request);
 
     public SourceVerdict? Evaluate(Manifest manifest, RestorePlan plan, RestoreReport report) =>
         VolumesReport.Evaluate(manifest, plan, report);

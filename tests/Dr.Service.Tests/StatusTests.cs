@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
 using Dr.Findings;
+using Dr.Infrastructure.Hosts;
+using Dr.Leases;
 using Dr.Manifests;
 using Dr.Pipelines.Age;
 using Dr.Proofs;
@@ -116,9 +118,10 @@ public sealed class StatusTests : IAsyncLifetime
 
         var alert = Assert.Single(_page.Dispatcher.Memory.Open.Values).Alert;
         Assert.Equal(("proof.database-unchecked", "the remedy"), (alert.Code, alert.Hint));
+        Assert.Equal("shop", alert.Namespaces);
         Assert.EndsWith("shop/data:/pg: the cause", alert.Message, StringComparison.Ordinal);
         Assert.Equal("attention proof.database-unchecked", await ApiVerdictAsync());
-        Assert.Matches("<td>NOT CHECKED: the cause.*remedy", await _page.ReadAsync("/clusters/production"));
+        Assert.Matches("(?s)shop/data:/pg: the cause.*remedy", await _page.ReadAsync("/clusters/production"));
     }
 
     [Fact]
@@ -130,6 +133,24 @@ public sealed class StatusTests : IAsyncLifetime
 
         Assert.Equal("attention protection.partial", await VerdictAsync());
         Assert.Equal(await VerdictAsync(), await ApiVerdictAsync());
+    }
+
+    [Fact]
+    public async Task During_the_first_backup_the_hint_is_to_wait()
+    {
+        var points = Programs.Points;
+        await using var lease = await new StoreLeases(
+            points.Store,
+            points.Layout,
+            new LinuxLeaseHolders(),
+            points.Clock
+        ).AcquireAsync("backup", Cancellation);
+
+        Assert.Contains(
+            "hint: wait: the backup has been running",
+            (await RunAsync(3, "status")).Out,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

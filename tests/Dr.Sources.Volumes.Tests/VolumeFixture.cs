@@ -238,6 +238,10 @@ internal sealed class VolumeFixture : IDisposable
             .Succeeded()
             .Output.Trim();
 
+    /// <summary>The same with <c>dr-restore</c> as a process of its own, for its pipes and signals.</summary>
+    public Task<string> ShellWithDrAsync(string script) =>
+        ShellAsync($"PATH={Lab.Root}/artifacts/bin/Dr.Restore/debug:$PATH; {script}");
+
     /// <summary>The digest of a directory with all its files, owners, modes, times, links and extended attributes.</summary>
     public Task<string> DigestAsync(string folder) =>
         ShellAsync(

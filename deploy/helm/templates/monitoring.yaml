@@ -11,6 +11,8 @@ spec:
   endpoints:
     - port: http
       path: /metrics
+      # The label `namespace` is that of an application, not that of this pod.
+      honorLabels: true
       scheme: {{ include "dr.scheme" . }}
       interval: {{ .Values.serviceMonitor.interval }}
       authorization:

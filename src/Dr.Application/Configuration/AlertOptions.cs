@@ -19,7 +19,7 @@ public sealed record AlertOptions
     /// <value>A week: an alert that repeats daily gets ignored.</value>
     public TimeSpan Repeat { get; init; } = TimeSpan.FromDays(7);
 
-    /// <summary>The base URL of the runbooks. If null, alerts give the page's path in the repository.</summary>
+    /// <summary>The base URL of the runbooks. If null, alerts link to those of the web interface.</summary>
     public Uri? Runbooks { get; init; }
 
     internal static AlertOptions Bind(YamlSection section)

@@ -1,9 +1,11 @@
 using Dr.Application.Configuration;
+using Dr.Catalogs;
 using Dr.Copies;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Manifests;
+using Dr.Modules.Sources;
 using Dr.Proofs;
 using Dr.Protection;
 using Dr.Segments;
@@ -37,6 +39,12 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
 
     public IReadOnlyList<DatabaseStatus> Databases { get; init; } = [];
 
+    /// <summary>Worst first.</summary>
+    public IReadOnlyList<ApplicationStatus> Applications { get; init; } = [];
+
+    /// <summary>Null if the store cannot be read.</summary>
+    internal CatalogListing? Listing { get; init; }
+
     public IReadOnlyList<string> NotProtected { get; init; } = [];
 
     public IReadOnlyList<Finding> Findings { get; init; } = [];
@@ -58,10 +66,11 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
         using var points = new ConfiguredPoints(configuration, cluster, invocation.ProgramEnvironment);
         try
         {
-            var (seen, runs, drills, databases) = await invocation.WaitForAsync(
+            var reading = await invocation.WaitForAsync(
                 points.Reader.Description,
                 StoreReading.ReadAsync(configuration, cluster, points, invocation.ProgramEnvironment, cancellationToken)
             );
+            var (seen, runs, _, databases) = reading;
             var usable = seen.Listing.UsableSince();
             var copies = await CopiesAsync(
                 points,
@@ -70,27 +79,20 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
             );
             seen = seen.With(seen.Newest?.Point.Manifest.Findings.Where(PointGaps.IsInconsistency) ?? [])
                 .WithRefillFrom(copies.Where(copy => copy.Newest is not null).MaxBy(copy => copy.Newest)?.Name);
-            var lags = cluster.Continuous is { Databases: true } options
-                ? databases.FindingsAt(seen.At, options, seen.Newest?.Point.CompletedAt ?? seen.At)
-                : [];
-            var verdict = ClusterVerdict.Of(seen, cluster.Continuous, [.. lags, .. copies.SelectMany(Behind)], seen.At);
-            return summary with
-            {
-                State = verdict.State,
-                Sources = verdict.Sources,
-                NewestProven = seen.NewestProven?.Point.Id,
-                ProvenAgeSeconds = seen.ProvenAge?.TotalSeconds,
-                RestoreSeconds = seen.PredictedRecovery?.TotalSeconds,
-                ControlPlaneSeconds = seen.Prediction is { ApplicationsSeconds: not null } both
-                    ? both.ControlPlaneSeconds
-                    : null,
-                RestoreLacksVolumes = seen.Prediction?.LacksVolumes ?? false,
-                IsRehearsed = RecoveryPrediction.IsRehearsed(drills),
-                Copies = copies,
-                Databases = databases.Extend(DatabaseList.Of(seen.Listing, invocation.Modules())),
-                NotProtected = SourceLosses.NotProtectedIn(seen),
-                Findings = [.. verdict.Findings.Where(finding => finding.IsDegrading)],
-            };
+            seen = await new ApplicationReader(
+                invocation.Modules(),
+                points.Reader,
+                points.Layout,
+                points.Trusted
+            ).AddToAsync(seen, cancellationToken);
+            seen = await FirstBackup.AddToAsync(
+                seen,
+                points.Reader,
+                points.Layout,
+                invocation.Clock,
+                cancellationToken
+            );
+            return summary.With(reading with { Protection = seen }, copies, cluster, invocation.Modules());
         }
         catch (DrException exception) when (exception is StoreException or IntegrityException)
         {
@@ -104,6 +106,39 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
             IReadOnlyList<(RecoveryPointId Id, DateTimeOffset Time)> usable,
             IReadOnlyList<CoveredWindow> covered
         ) => ListedCopies.ReadAsync(invocation, configuration, cluster, primary, usable, covered, cancellationToken);
+    }
+
+    private ClusterSummary With(
+        StoreReading reading,
+        IReadOnlyList<ListedCopy> copies,
+        ClusterOptions cluster,
+        IReadOnlyList<ISourceModule> modules
+    )
+    {
+        var (seen, _, drills, databases) = reading;
+        var lags = cluster.Continuous is { Databases: true } options
+            ? databases.FindingsAt(seen.At, options, seen.Newest?.Point.CompletedAt ?? seen.At)
+            : [];
+        var verdict = ClusterVerdict.Of(seen, cluster.Continuous, [.. lags, .. copies.SelectMany(Behind)], seen.At);
+        return this with
+        {
+            State = verdict.State,
+            Sources = verdict.Sources,
+            NewestProven = seen.NewestProven?.Point.Id,
+            ProvenAgeSeconds = seen.ProvenAge?.TotalSeconds,
+            RestoreSeconds = seen.PredictedRecovery?.TotalSeconds,
+            ControlPlaneSeconds = seen.Prediction is { ApplicationsSeconds: not null } both
+                ? both.ControlPlaneSeconds
+                : null,
+            RestoreLacksVolumes = seen.Prediction?.LacksVolumes ?? false,
+            IsRehearsed = RecoveryPrediction.IsRehearsed(drills),
+            Copies = copies,
+            Databases = databases.Extend(DatabaseList.Of(seen.Listing, modules)),
+            Applications = ApplicationStatus.Of(seen, databases, verdict.Findings, seen.At),
+            Listing = seen.Listing,
+            NotProtected = SourceLosses.NotProtectedIn(seen),
+            Findings = [.. verdict.Findings.Where(finding => finding.IsDegrading)],
+        };
     }
 
     private static ListedCopy WithoutLag(ListedCopy copy) =>

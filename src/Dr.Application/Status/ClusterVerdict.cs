@@ -1,6 +1,7 @@
 using Dr.Application.Configuration;
 using Dr.Findings;
 using Dr.Infrastructure.Wording;
+using Dr.Manifests;
 using Dr.Protection;
 using Dr.Segments;
 
@@ -31,6 +32,10 @@ public sealed record ClusterVerdict(
             select Lag(source.Source, source.Moment!.Value, source.LagCause);
         List<Finding> findings = [.. seen.Findings];
         findings.AddRange(warnings.Where(IsNew).ToList());
+        var afterPoint = seen
+            .Applications.Where(application => application.IsAfterPoint)
+            .SelectMany(application => application.Findings);
+        findings.AddRange(afterPoint.Where(finding => finding.IsDegrading && IsNew(finding)).ToList());
         findings.AddRange(lags.Where(IsNew).ToList());
         return new(
             seen.Worst == Severity.Critical ? ProtectionState.Unprotected
@@ -46,6 +51,12 @@ public sealed record ClusterVerdict(
         bool IsNew(Finding finding) =>
             !findings.Exists(known => (known.Code, known.Subject) == (finding.Code, finding.Subject));
     }
+
+    /// <summary>For people: without the finding that only says that the newest point has warnings, if another one describes them.</summary>
+    public static IReadOnlyList<Finding> WithoutSummary(IReadOnlyList<Finding> findings) =>
+        findings.Any(finding => finding.Code == Codes.Protection.Partial || PointGaps.IsInconsistency(finding))
+            ? [.. findings.Where(finding => finding.Code != Codes.Protection.Degraded)]
+            : findings;
 
     /// <param name="last">The segment that ends a chain.</param>
     public static Finding Gap(SegmentHeader last) =>

@@ -79,15 +79,18 @@ public sealed record DatabaseReach(SegmentHeader? Index, IReadOnlyList<Finding> 
 
     /// <summary>The times in which each database can be restored to any moment, also those of databases that are gone.</summary>
     /// <param name="points">When each usable point was completed.</param>
+    /// <param name="application">Null for all.</param>
     public static async Task<List<CoveredWindow>> ListWindowsAsync(
         SegmentReader segments,
         IReadOnlyList<(RecoveryPointId Id, DateTimeOffset Time)> points,
+        string? application,
         CancellationToken cancellationToken
     )
     {
         var windows = new List<CoveredWindow>();
         var index = (await StreamIndex.ReadAsync(segments, cancellationToken))?.Index;
-        foreach (var stream in index is null ? [] : await segments.Listing.ListStreamsAsync("", cancellationToken))
+        var prefix = application is null ? "" : $"{application}.";
+        foreach (var stream in index is null ? [] : await segments.Listing.ListStreamsAsync(prefix, cancellationToken))
         {
             var end = index!.Find(stream);
             var chains = await segments.ListSinceAsync(

@@ -12,9 +12,6 @@ namespace Dr.Application.Status;
 public sealed class StatusCommand : DrCommand
 #pragma warning restore CA1010
 {
-    private const int MaxNamed = 5;
-    private const int MaxDatabases = 20;
-
     private readonly string _program;
     private readonly Argument<string?> _named = new("CLUSTER")
     {
@@ -28,12 +25,22 @@ public sealed class StatusCommand : DrCommand
         HelpName = "NAME",
     };
 
+    private readonly Option<string> _namespace = new("--namespace", "-n")
+    {
+        Description = "show one application, with its claims, databases, restorable moments and commands",
+        HelpName = "NAME",
+    };
+
+    private readonly Option<bool> _all = new("--all") { Description = "do not shorten long lists" };
+
     public StatusCommand(ProgramEnvironment environment, string program)
         : base(environment, "status", "Show what is lost if the site is lost now, and how long a restore takes.")
     {
         _program = program;
         Arguments.Add(_named);
         Options.Add(_cluster);
+        Options.Add(_namespace);
+        Options.Add(_all);
         _named.CompleteFromConfiguration(environment, ConfiguredWords.Clusters);
         _cluster.CompleteFromConfiguration(environment, ConfiguredWords.Clusters);
     }
@@ -41,18 +48,29 @@ public sealed class StatusCommand : DrCommand
     public override IReadOnlyList<Example> Examples =>
         [
             new($"{_program} status", "exit code 0 if every cluster is protected, and 3 if not"),
+            new($"{_program} status -n shop", "the same for one application"),
             new($"{_program} status --json", "for a monitoring system"),
         ];
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
         var configuration = invocation.ReadConfiguration();
+        var name = invocation.Value(_named) ?? invocation.Value(_cluster);
+        if (invocation.Value(_namespace) is { } space)
+        {
+            var details = await ApplicationReport.ReadAsync(
+                invocation,
+                configuration,
+                configuration.Cluster(name),
+                space,
+                cancellationToken
+            );
+            invocation.Write(details, console => ApplicationStatusText.Show(console, details, invocation.Value(_all)));
+            return details.Application.State == ProtectionState.Protected ? null : ErrorCode.Degraded;
+        }
+
         var summaries = new List<ClusterSummary>();
-        foreach (
-            var cluster in (invocation.Value(_named) ?? invocation.Value(_cluster)) is { } name
-                ? [configuration.Cluster(name)]
-                : configuration.Clusters
-        )
+        foreach (var cluster in name is not null ? [configuration.Cluster(name)] : configuration.Clusters)
         {
             summaries.Add(await ClusterSummary.ReadAsync(invocation, configuration, cluster, cancellationToken));
         }
@@ -69,77 +87,13 @@ public sealed class StatusCommand : DrCommand
         }
 
         var report = new StatusReport(invocation.Clock.GetUtcNow(), summaries);
-        invocation.Write(report, console => summaries.ForEach(summary => Show(console, summary, report.At)));
+        invocation.Write(
+            report,
+            console =>
+                summaries.ForEach(summary => StatusText.Show(console, summary, report.At, invocation.Value(_all)))
+        );
         return summaries.TrueForAll(summary => summary.State == ProtectionState.Protected) ? null : ErrorCode.Degraded;
     }
 
-    private static void Show(IAnsiConsole console, ClusterSummary summary, DateTimeOffset now)
-    {
-        var state = summary.State switch
-        {
-            ProtectionState.Protected => "protected",
-            ProtectionState.Attention => summary.NewestProven is null
-                ? "NOT PROVEN YET"
-                : "protected, but needs attention",
-            ProtectionState.Unprotected => "NOT PROTECTED",
-            _ => "UNKNOWN: its store cannot be read",
-        };
-        console.Heading($"{summary.Cluster}: {state}");
-        List<(string, string)> facts =
-        [
-            .. summary.Sources.Select(source => ($"loss of {source.Source}", source.Describe(now))),
-        ];
-        if (summary.State != ProtectionState.Unknown)
-        {
-            facts.Add(
-                (
-                    "newest proof",
-                    $"{(summary.ProvenAgeSeconds is { } age ? $"{summary.NewestProven}, data of {Time(age)} ago" : "none")}; objective: {Time(summary.RpoSeconds)}"
-                )
-            );
-            var scope =
-                summary.ControlPlaneSeconds is > 0 and var first
-                    ? $" for the last application, {Time(first)} for the control plane"
-                : summary.RestoreLacksVolumes ? " without the volumes"
-                : "";
-            facts.Add(
-                (
-                    "restore time",
-                    $"{(summary.RestoreSeconds is { } time ? $"about {Time(time)}{scope}{(summary.IsRehearsed ? "" : ", data only")}" : "not measured")}; objective: {Time(summary.RtoSeconds)}"
-                )
-            );
-        }
-
-        facts.AddRange(
-            summary.Copies.Select(copy => ($"copy {copy.Name}", copy.Describe())).DefaultIfEmpty(("copies", "none"))
-        );
-        if (summary.NotProtected is { Count: > 0 } names)
-        {
-            facts.Add(
-                (
-                    "not protected",
-                    string.Join(", ", names.Take(MaxNamed))
-                        + (names.Count > MaxNamed ? $", and {names.Count - MaxNamed} more" : "")
-                )
-            );
-        }
-
-        var databases = ListedDatabase.Of(summary.Databases);
-        facts.AddRange(databases.Take(MaxDatabases).SelectMany(database => database.ToLines(now)));
-        if (databases.Count > MaxDatabases)
-        {
-            facts.Add(("more databases", $"{databases.Count - MaxDatabases}; --json lists all"));
-        }
-
-        console.Facts(facts);
-        console.Findings(summary.Findings);
-    }
-
     private sealed record StatusReport(DateTimeOffset At, IReadOnlyList<ClusterSummary> Clusters);
-
-    private static string Time(double seconds) =>
-        HumanText
-            .Duration(TimeSpan.FromSeconds(seconds))
-            .Replace(" 00 min", "", StringComparison.Ordinal)
-            .Replace(" 00 s", "", StringComparison.Ordinal);
 }

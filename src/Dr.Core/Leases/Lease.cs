@@ -31,11 +31,11 @@ public sealed class Lease : IAsyncDisposable
     /// <exception cref="LeaseHeldException">The lease expired, or another run took it.</exception>
     public async Task RefuseLostAsync(CancellationToken cancellationToken)
     {
-        var (_, newest) = await _log.ReadAsync(cancellationToken);
+        var (_, newest) = await _log.Reader.ReadAsync(cancellationToken);
         var isOurs = _taken.IsOfSameLease(newest);
         if (!isOurs || newest!.ExpiresAt <= _clock.GetUtcNow())
         {
-            throw !isOurs && _log.Holding(newest) is { } other
+            throw !isOurs && _log.Reader.Holding(newest) is { } other
                 ? _log.Held(other)
                 : new LeaseHeldException(
                     $"the lease of cluster {_log.Cluster} expired during {_taken.Purpose}: the store could not be written for minutes",
@@ -109,7 +109,7 @@ public sealed class Lease : IAsyncDisposable
         }
 
         // The response to an earlier write was lost, or another run has taken over.
-        var (number, newest) = await _log.ReadAsync(cancellationToken);
+        var (number, newest) = await _log.Reader.ReadAsync(cancellationToken);
         _number = _taken.IsOfSameLease(newest) ? number : _number;
         return false;
     }

@@ -19,8 +19,8 @@ public sealed class StoreLeases(IObjectStore store, StoreLayout layout, ILeaseHo
     /// <exception cref="LeaseHeldException">Another run holds it and is not certainly dead.</exception>
     public async Task<Lease> AcquireAsync(string purpose, CancellationToken cancellationToken)
     {
-        var (number, newest) = await _log.ReadAsync(cancellationToken);
-        if (_log.Holding(newest) is { } held && !await IsAbandonedAsync(held, number, cancellationToken))
+        var (number, newest) = await _log.Reader.ReadAsync(cancellationToken);
+        if (_log.Reader.Holding(newest) is { } held && !await IsAbandonedAsync(held, number, cancellationToken))
         {
             throw _log.Held(held);
         }
@@ -29,7 +29,7 @@ public sealed class StoreLeases(IObjectStore store, StoreLayout layout, ILeaseHo
         var taken = new LeaseDocument(holders.Current, purpose, now, now + Term, Released: false);
         if (!await _log.TryCreateAsync(number + 1, taken, cancellationToken))
         {
-            var (last, winner) = await _log.ReadAsync(cancellationToken);
+            var (last, winner) = await _log.Reader.ReadAsync(cancellationToken);
             throw winner is null ? Blocked(last) : _log.Held(winner);
         }
 
@@ -45,8 +45,8 @@ public sealed class StoreLeases(IObjectStore store, StoreLayout layout, ILeaseHo
     /// <summary>Fails as <see cref="AcquireAsync"/> would if another run holds the lease. Writes nothing.</summary>
     public async Task RequireFreeAsync(CancellationToken cancellationToken)
     {
-        var (number, newest) = await _log.ReadAsync(cancellationToken);
-        if (_log.Holding(newest) is { } held && !await IsAbandonedAsync(held, number, cancellationToken))
+        var (number, newest) = await _log.Reader.ReadAsync(cancellationToken);
+        if (_log.Reader.Holding(newest) is { } held && !await IsAbandonedAsync(held, number, cancellationToken))
         {
             throw _log.Held(held);
         }
@@ -54,7 +54,7 @@ public sealed class StoreLeases(IObjectStore store, StoreLayout layout, ILeaseHo
 
     /// <summary>The lease that appears to be held now; null if it is free. Writes nothing.</summary>
     public async Task<LeaseDocument?> FindHeldAsync(CancellationToken cancellationToken) =>
-        _log.Holding((await _log.ReadAsync(cancellationToken)).Newest);
+        _log.Reader.Holding((await _log.Reader.ReadAsync(cancellationToken)).Newest);
 
     // A clock that was a year ahead would hold its lease for a year. No valid lease expires that late, and a running holder renews it.
     private async Task<bool> IsAbandonedAsync(LeaseDocument held, long number, CancellationToken cancellationToken)
@@ -65,7 +65,7 @@ public sealed class StoreLeases(IObjectStore store, StoreLayout layout, ILeaseHo
         }
 
         await Task.Delay(Term, clock, cancellationToken);
-        return (await _log.ReadAsync(cancellationToken)).Number == number;
+        return (await _log.Reader.ReadAsync(cancellationToken)).Number == number;
     }
 
     private LeaseHeldException Blocked(long number) =>

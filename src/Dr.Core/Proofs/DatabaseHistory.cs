@@ -48,6 +48,7 @@ public sealed class DatabaseHistory
             Member = database.Database.Member,
             Moment = database.Database.CapturedAt,
             LogEnd = database.Database.LogEnd,
+            HasSql = database.Database.HasSql,
             LastPassed = CheckOf(results.Find(result => result.Row.State == SourceProofState.Compared).Proof),
             Failure = results is [{ Row.State: SourceProofState.Failed } last, ..] ? CheckOf(last.Proof) : null,
             Remark = _rows[name].FirstOrDefault().Row is { State: not SourceProofState.Compared } newest
@@ -63,6 +64,10 @@ public sealed class DatabaseHistory
         _rows[name].FirstOrDefault() is ({ } proof, { } row) && ResultsOf(name).FirstOrDefault().Proof?.Id != proof.Id
             ? row.Database!.Obstacle
             : null;
+
+    /// <summary>When its engine last found it intact or empty; null if it never has.</summary>
+    public DateTimeOffset? LastSoundAt(string name) =>
+        ResultsOf(name).FirstOrDefault(result => result.Row.State != SourceProofState.Failed).Proof?.At;
 
     /// <summary>Null if it never had one.</summary>
     public DateTimeOffset? LastTurnOf(string name) =>
@@ -116,6 +121,10 @@ public sealed record DatabaseStatus(string Name, string Engine, string Copy)
     /// <inheritdoc cref="DatabaseFacts.LogEnd"/>
     [JsonIgnore]
     public long? LogEnd { get; init; }
+
+    /// <inheritdoc cref="DatabaseFacts.HasSql"/>
+    [JsonIgnore]
+    public bool HasSql { get; init; }
 
     /// <summary>Its stored log leads to that state.</summary>
     public bool FromChanges { get; init; }

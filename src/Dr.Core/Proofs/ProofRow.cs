@@ -49,6 +49,10 @@ public sealed record DatabaseFacts(string Engine, string Copy)
     [JsonIgnore]
     public long? LogEnd { get; init; }
 
+    /// <summary>Whether <c>dr-restore sql</c> can open it; false in a proof.</summary>
+    [JsonIgnore]
+    public bool HasSql { get; init; }
+
     public override string ToString() => $"{Engine} {Version}".TrimEnd();
 }
 

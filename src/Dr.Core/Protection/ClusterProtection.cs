@@ -64,6 +64,9 @@ public sealed record ClusterProtection
     /// <summary>What a restore could reach of each source, when the store was read.</summary>
     public IReadOnlyList<RestorableSource> Sources { get; init; } = [];
 
+    /// <summary>The same for each application.</summary>
+    public IReadOnlyList<StoredApplication> Applications { get; init; } = [];
+
     /// <summary>The highest severity; null if there are no findings.</summary>
     public Severity? Worst => Findings.Count > 0 ? Findings[0].Severity : null;
 
@@ -120,18 +123,20 @@ public sealed record ClusterProtection
     /// <summary>If the store is empty, advises to refill it instead of taking a backup.</summary>
     /// <param name="copy">The name of a copy that may have points; null if there is none.</param>
     public ClusterProtection WithRefillFrom(string? copy) =>
+        copy is null
+            ? this
+            : WithHintIfEmpty(
+                $"refill the store with `dr-service copy {Cluster} --from {copy}` (runbooks/store-lost.md); take a backup first only if no copy has a point"
+            );
+
+    /// <summary>Replaces the next step for a cluster that has no point.</summary>
+    public ClusterProtection WithHintIfEmpty(string hint) =>
         this with
         {
             Findings =
             [
                 .. Findings.Select(finding =>
-                    finding.Code == Codes.Protection.None && copy is not null
-                        ? finding with
-                        {
-                            Hint =
-                                $"refill the store with `dr-service copy {Cluster} --from {copy}` (runbooks/store-lost.md); take a backup first only if no copy has a point",
-                        }
-                        : finding
+                    finding.Code == Codes.Protection.None ? finding with { Hint = hint } : finding
                 ),
             ],
         };

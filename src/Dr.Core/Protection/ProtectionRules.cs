@@ -47,7 +47,7 @@ internal static class ProtectionRules
             Codes.Protection.None,
             seen.Cluster.ToString(),
             $"cluster {seen.Cluster} has no recovery point",
-            $"run `dr-service backup {seen.Cluster}` and check its output"
+            $"a service that has just started takes the first one within minutes; otherwise run `dr-service backup {seen.Cluster}` and check its output"
         );
 
     private static IEnumerable<Finding> RecoveryPoint(ClusterProtection seen)

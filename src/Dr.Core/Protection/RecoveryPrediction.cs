@@ -32,6 +32,21 @@ public sealed record RecoveryPrediction(double ControlPlaneSeconds, double? Appl
 
     private double LogBytesPerSecond { get; init; } = RestoreTimes.AssumedRate;
 
+    private IReadOnlyList<ApplicationTime> Measured { get; init; } = [];
+
+    /// <summary>Until one application has its data, at its measured share of the total; null if the last proof did not have it.</summary>
+    public double? SecondsOf(string application)
+    {
+        if (Measured.FirstOrDefault(time => time.Name == application) is not { } own)
+        {
+            return null;
+        }
+
+        var longest = Measured.Max(time => time.Seconds);
+        return ControlPlaneSeconds
+            + ((Total.TotalSeconds - ControlPlaneSeconds) * (longest > 0 ? own.Seconds / longest : 1));
+    }
+
     /// <param name="points">Newest first.</param>
     /// <param name="drills">Newest first.</param>
     /// <returns>Null if nothing was timed yet.</returns>
@@ -65,6 +80,7 @@ public sealed record RecoveryPrediction(double ControlPlaneSeconds, double? Appl
             ? new(seconds, applications)
             {
                 ProofTime = TimeSpan.FromSeconds(Math.Max(seconds, last?.Seconds ?? 0)),
+                Measured = last?.Times?.Applications ?? [],
                 LacksVolumes = newest.HasSharedData && applications is null,
                 LogBytesPerSecond =
                     proofs.Select(pair => pair.Proof.Times?.LogBytesPerSecond).FirstOrDefault(measured => measured > 0)

@@ -125,6 +125,17 @@ public sealed class PointSandbox(DrConfiguration configuration, ClusterOptions c
         return point;
     }
 
+    /// <summary>For a source that starts its own servers in this sandbox.</summary>
+    public async Task<ProofContext> OpenContextAsync() =>
+        new(
+            Source.Point.Manifest,
+            await OpenOnceAsync(),
+            cluster.Proof,
+            _programs,
+            new SkippedParts([], cluster.Proof, []),
+            environment.Random
+        );
+
     public async ValueTask DisposeAsync()
     {
         await Servers.DisposeAsync();
@@ -145,7 +156,7 @@ public sealed class PointSandbox(DrConfiguration configuration, ClusterOptions c
             ? throw obstacle
             : progress.StepAsync(
                 $"sandbox/{part}",
-                $"restore {(part == RestoreParts.MySql ? "the database" : "etcd")} of {Source.Origin} on this machine",
+                $"restore {(part == RestoreParts.MySql ? "the Rancher database" : "etcd")} of {Source.Origin} on this machine",
                 async () =>
                     part == RestoreParts.MySql
                         ? await StartDatabaseAsync(await OpenOnceAsync(), cancellationToken)
@@ -183,14 +194,7 @@ public sealed class PointSandbox(DrConfiguration configuration, ClusterOptions c
     {
         var manifest = Source.Point.Manifest;
         var inventory = await new MySqlModule().PrepareProofAsync(
-            new ProofContext(
-                manifest,
-                sandbox,
-                cluster.Proof,
-                _programs,
-                new SkippedParts([], cluster.Proof, []),
-                environment.Random
-            ),
+            await OpenContextAsync(),
             new Inventory(manifest.Cluster, []),
             cancellationToken
         );
@@ -200,7 +204,7 @@ public sealed class PointSandbox(DrConfiguration configuration, ClusterOptions c
         }.RunAsync(inventory, Source, cancellationToken);
         return report.Findings.FirstOrDefault(finding => finding.IsDamage) is { } damage
             ? throw new IntegrityException(
-                $"the database of point {manifest.Id} is damaged: {damage.Subject} {damage.Message}",
+                $"the Rancher database of point {manifest.Id} is damaged: {damage.Subject} {damage.Message}",
                 "restore from another point"
             )
             : new ServedPart(inventory, [.. report.Findings.Where(finding => s_doubts.Contains(finding.Code))]);

@@ -80,6 +80,12 @@ public static class CommandLineProgram
     // The first signal requests a clean shutdown; the second terminates immediately.
     private static void Cancel(PosixSignalContext signal, CancellationTokenSource stop)
     {
+        // The handler of a command runs first, and may have passed the signal on.
+        if (signal.Cancel)
+        {
+            return;
+        }
+
         signal.Cancel = !stop.IsCancellationRequested;
         stop.Cancel();
     }

@@ -29,7 +29,11 @@ public sealed class Invocation(ParseResult parsed, ProgramEnvironment environmen
 
     public Command Command => parsed.CommandResult.Command;
 
-    private bool Json => parsed.GetValue<bool>(CommonOptions.Json);
+    /// <summary>The words after <c>--</c>.</summary>
+    public IReadOnlyList<string> AfterDoubleDash =>
+        [.. parsed.Tokens.Select(token => token.Value).SkipWhile(word => word != "--").Skip(1)];
+
+    public bool Json => parsed.GetValue<bool>(CommonOptions.Json);
 
     private bool Quiet => parsed.GetValue<bool>(CommonOptions.Quiet);
 

@@ -29,6 +29,7 @@ internal static class ParseErrors
     private static string? TakenForArgument(ParseResult parsed) =>
         parsed
             .CommandResult.Command.Arguments.SelectMany(argument => parsed.GetResult(argument)?.Tokens ?? [])
+            .Except(parsed.Tokens.SkipWhile(token => token.Value != "--"))
             .Select(token => token.Value)
             .FirstOrDefault(word => word.Length > 0 && word[0] is '-' or '\u2013' or '\u2014');
 

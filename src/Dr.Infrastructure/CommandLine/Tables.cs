@@ -6,6 +6,9 @@ namespace Dr.Infrastructure.CommandLine;
 /// <summary>Output layouts that both programs share.</summary>
 public static class Tables
 {
+    // A longer name, such as a path, does not indent the other values.
+    private const int MaxAlignedName = 36;
+
     /// <summary>A table with a header. Columns whose title begins with <c>&gt;</c> are right-aligned.</summary>
     public static Table Create(params IReadOnlyList<string> columns)
     {
@@ -31,7 +34,7 @@ public static class Tables
     /// <summary>Writes one name and value per line.</summary>
     public static void Facts(this IAnsiConsole console, params IReadOnlyList<(string Name, string Value)> facts)
     {
-        var width = facts.Max(fact => fact.Name.Length);
+        var width = facts.Max(fact => fact.Name.Length <= MaxAlignedName ? fact.Name.Length : 0);
         foreach (var (name, value) in facts)
         {
             console.MarkupLine($"[grey]{Markup.Escape(name.PadRight(width))}[/]  {Markup.Escape(value)}");
@@ -53,7 +56,10 @@ public static class Tables
         }
 
         console.Heading("Findings");
-        foreach (var finding in findings.OrderByDescending(finding => finding.Severity))
+        var distinct = findings
+            .OrderByDescending(finding => finding.Severity)
+            .DistinctBy(finding => (finding.Code, finding.Subject, finding.Message));
+        foreach (var finding in distinct)
         {
             console.MarkupLine(
                 $"{Mark(finding.Severity)} {Markup.Escape($"{finding.Code} {finding.Subject}: {finding.Message}")}"

@@ -24,6 +24,8 @@ public sealed class ConfinedFolder(string folder, ConfinedPrograms programs, Tim
 
     public string Path => folder;
 
+    internal ConfinedPrograms Programs => programs;
+
     /// <summary>Runs a shell script in the folder. Only a program that it starts with <c>exec</c> can signal itself, or read <c>/proc/self</c>.</summary>
     /// <param name="cancellationToken">Ends all its processes.</param>
     /// <returns><see cref="ConfinedLauncher.Failed"/> and the reason if this machine cannot confine it.</returns>
@@ -48,8 +50,7 @@ public sealed class ConfinedFolder(string folder, ConfinedPrograms programs, Tim
             Timeout = Timeout.InfiniteTimeSpan,
             Grace = s_grace,
             OutputLimit = 16 << 20,
-            // The launcher does not exit, so .NET would leave its debugger socket behind.
-            Variables = new Dictionary<string, string> { ["DOTNET_EnableDiagnostics"] = "0" },
+            Variables = ConfinedLauncher.Variables,
         };
         var running = child.RunAsync(cancellationToken);
         await Task.WhenAny(running, until);

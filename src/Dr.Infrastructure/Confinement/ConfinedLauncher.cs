@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Globalization;
 
 namespace Dr.Infrastructure.Confinement;
 
@@ -10,6 +11,9 @@ public static class ConfinedLauncher
 {
     /// <summary>The exit code if the program was not started.</summary>
     public const int Failed = 125;
+
+    /// <summary>The descriptor under which a client has its <see cref="DescriptorChannel"/>. The shell knows none above it.</summary>
+    internal const int Channel = 9;
 
     private const string Trusted = "--confine";
     private const string Untrusted = "--confine-untrusted";
@@ -26,11 +30,26 @@ public static class ConfinedLauncher
     /// <summary>A program whose entry point calls <see cref="Intercept"/>.</summary>
     public static string Program { get; private set; } = Path.Combine(AppContext.BaseDirectory, "dr-restore");
 
+    /// <summary>The launcher does not exit, so .NET would leave its debugger socket behind.</summary>
+    internal static Dictionary<string, string> Variables { get; } = new() { ["DOTNET_EnableDiagnostics"] = "0" };
+
     /// <summary>Call it first in <c>Main</c>. It does not return if it has started a confined program.</summary>
     /// <returns>Null if the arguments are not for it; otherwise the exit code.</returns>
     public static int? Intercept(string[] arguments, TextWriter error)
     {
-        if (arguments is not [(Trusted or Untrusted) and var kind, var folder, var path, var readable, _, ..])
+        if (
+            arguments
+            is not [
+                (Trusted or Untrusted)
+                and var kind,
+                var folder,
+                var path,
+                var readable,
+                var client,
+                var program,
+                ..,
+            ]
+        )
         {
             Program = Path.GetFileName(Environment.ProcessPath) is null or "dotnet"
                 ? Program
@@ -41,18 +60,22 @@ public static class ConfinedLauncher
         try
         {
             var dotnet = ConfinedPrograms.DotnetRoot;
-            Restrict(folder, readable.Split(':', StringSplitOptions.RemoveEmptyEntries), kind == Untrusted);
+            int? channel = client.Length == 0 ? null : int.Parse(client, CultureInfo.InvariantCulture);
+            string[] terminal = channel is null
+                ? ["LC_ALL=C"]
+                : ["LC_ALL=C.UTF-8", $"TERM={Environment.GetEnvironmentVariable("TERM") ?? "dumb"}"];
             string?[] variables =
             [
                 $"PATH={path}",
                 $"HOME={folder}",
                 $"TMPDIR={folder}",
-                "LC_ALL=C",
+                .. terminal,
                 "DOTNET_EnableDiagnostics=0",
                 $"DOTNET_ROOT={dotnet}",
                 null,
             ];
-            Kernel.Require($"run {arguments[4]}", Kernel.Execute(arguments[4], [.. arguments[4..], null], variables));
+            Restrict(folder, readable.Split(':', StringSplitOptions.RemoveEmptyEntries), kind == Untrusted, channel);
+            Kernel.Require($"run {program}", Kernel.Execute(program, [.. arguments[5..], null], variables));
         }
         catch (Exception exception) when (exception is Win32Exception or IOException or UnauthorizedAccessException)
         {
@@ -63,20 +86,22 @@ public static class ConfinedLauncher
     }
 
     /// <summary>Precedes the program and its arguments.</summary>
-    internal static string[] CommandFor(string folder, ConfinedPrograms programs) =>
+    /// <param name="channel">Null unless it is a <see cref="ConfinedClient"/>.</param>
+    internal static string[] CommandFor(string folder, ConfinedPrograms programs, DescriptorChannel? channel = null) =>
         [
             Program,
             programs.AreUntrusted ? Untrusted : Trusted,
             folder,
             string.Join(':', [.. programs.Folders, "/usr/bin", "/bin"]),
             string.Join(':', programs.Readable),
+            $"{channel?.ChildEnd.DangerousGetHandle()}",
         ];
 
     // Most restrictions apply to the calling thread only, which is the one that executes the program.
-    private static void Restrict(string folder, string[] programs, bool areUntrusted)
+    private static void Restrict(string folder, string[] programs, bool areUntrusted, int? channel)
     {
         // It is built first, because .NET cannot load its own files afterwards.
-        var filter = new SystemCallFilter();
+        var filter = new SystemCallFilter(isClient: channel is not null);
         Kernel.Require("start a session", Kernel.StartSession());
         var isRoot = Environment.IsPrivilegedProcess;
         if (isRoot)
@@ -101,6 +126,11 @@ public static class ConfinedLauncher
             );
         }
 
-        filter.Install();
+        var listener = filter.Install();
+        if (channel is { } toDr)
+        {
+            DescriptorChannel.Send(toDr, listener);
+            Kernel.Require("keep the channel to Dr", Kernel.Duplicate(toDr, Channel));
+        }
     }
 }

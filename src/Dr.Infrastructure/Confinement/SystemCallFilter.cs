@@ -15,6 +15,7 @@ internal sealed class SystemCallFilter
     private const uint Arguments = 16;
 
     private const uint Allow = 0x7FFF0000;
+    private const uint Notify = 0x7FC00000;
     private const uint ReturnZero = 0x00050000;
     private const uint Deny = ReturnZero + 1; // EPERM
     private const uint NoSuchRequest = ReturnZero + 25; // ENOTTY
@@ -24,12 +25,17 @@ internal sealed class SystemCallFilter
 
     private readonly Instruction[] _instructions;
 
-    public SystemCallFilter()
+    private readonly long _seccomp;
+    private readonly bool _isClient;
+
+    /// <param name="isClient">See <see cref="ConfinedClient"/>.</param>
+    public SystemCallFilter(bool isClient)
     {
-        var (abi, column) = RuntimeInformation.ProcessArchitecture switch
+        _isClient = isClient;
+        (var abi, var column, _seccomp) = RuntimeInformation.ProcessArchitecture switch
         {
-            Architecture.X64 => (0xC000003Eu, 1),
-            Architecture.Arm64 => (0xC00000B7u, 2),
+            Architecture.X64 => (0xC000003Eu, 1, 317),
+            Architecture.Arm64 => (0xC00000B7u, 2, 277),
             var other => throw new Win32Exception($"Dr has no system call filter for {other}"),
         };
         List<Instruction> filter = [Load(Abi), .. Unless(abi, NoSuchCall), Load(Number)];
@@ -44,12 +50,18 @@ internal sealed class SystemCallFilter
         _instructions = [.. filter, Return(NoSuchCall)];
     }
 
-    public unsafe void Install()
+    /// <returns>For a client, the descriptor that a <see cref="SocketBroker"/> needs.</returns>
+    public unsafe int Install()
     {
+        const int SetFilter = 1;
+        const int NewListener = 8;
         fixed (Instruction* first = _instructions)
         {
             var program = stackalloc nint[] { _instructions.Length, (nint)first };
-            Kernel.Require("install a system call filter", Kernel.Control(Kernel.Seccomp, 2, (nint)program, 0, 0));
+            var result = _isClient
+                ? Kernel.Call(_seccomp, SetFilter, NewListener, (nint)program, 0)
+                : Kernel.Control(Kernel.Seccomp, 2, (nint)program, 0, 0);
+            return (int)Kernel.Require("install a system call filter", result);
         }
     }
 
@@ -67,7 +79,7 @@ internal sealed class SystemCallFilter
         }
     }
 
-    private static Instruction[] RuleOf(string name, string rule) =>
+    private Instruction[] RuleOf(string name, string rule) =>
         (rule, name) switch
         {
             ("allow", _) => [Return(Allow)],
@@ -76,7 +88,9 @@ internal sealed class SystemCallFilter
             (_, "openat") => Opening(flags: 2),
             (_, "fcntl") => WithoutOwner(),
             (_, "ioctl") => DescriptorRequests(),
-            (_, "socket" or "socketpair") => UnixStreams(),
+            (_, "socket") => UnixStreams(_isClient ? Notify : Allow),
+            (_, "socketpair") => UnixStreams(Allow),
+            (_, "connect") => [Return(_isClient ? ReturnZero : NoSuchCall)],
             (_, "kill") => HarmlessSignals(),
             (_, "tgkill") => [LoadArgument(0), .. If((uint)Environment.ProcessId, Allow), Return(Deny)],
             (_, "prlimit64") => [LoadArgument(0), .. If(0, Allow), Return(Deny)],
@@ -105,12 +119,20 @@ internal sealed class SystemCallFilter
         return [LoadArgument(1), .. IfAny([SetOwner, SetOwnerExtended], Deny), Return(Allow)];
     }
 
-    // FIONREAD, FIONBIO, FIONCLEX and FIOCLEX.
-    private static Instruction[] DescriptorRequests() =>
-        [LoadArgument(1), .. IfAny([0x541B, 0x5421, 0x5450, 0x5451], Allow), Return(NoSuchRequest)];
+    private Instruction[] DescriptorRequests()
+    {
+        // FIONREAD, FIONBIO, FIONCLEX and FIOCLEX.
+        uint[] ofFiles = [0x541B, 0x5421, 0x5450, 0x5451];
+
+        // TIOCGWINSZ, and both versions of TCGETS and TCSETS. None of them can put input into the terminal.
+        uint[] ofTerminal = _isClient
+            ? [0x5413, 0x5401, 0x5402, 0x5403, 0x5404, 0x802C542A, 0x402C542B, 0x402C542C, 0x402C542D]
+            : [];
+        return [LoadArgument(1), .. IfAny([.. ofFiles, .. ofTerminal], Allow), Return(NoSuchRequest)];
+    }
 
     // A datagram can be sent to any socket without a connection.
-    private static Instruction[] UnixStreams()
+    private static Instruction[] UnixStreams(uint action)
     {
         const uint Unix = 1;
         const uint Stream = 1;
@@ -121,7 +143,7 @@ internal sealed class SystemCallFilter
             .. Unless(Unix, Deny),
             LoadArgument(1),
             Mask(Type),
-            .. If(Stream, Allow),
+            .. If(Stream, action),
             Return(Deny),
         ];
     }

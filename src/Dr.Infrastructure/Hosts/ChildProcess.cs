@@ -94,6 +94,8 @@ public sealed class ChildProcess(IReadOnlyList<string> arguments, TimeProvider c
             RedirectStandardError = true,
             WorkingDirectory = Folder,
         };
+        // etcd and kube-apiserver would report their readiness to systemd, as if they were Dr.
+        start.Environment.Remove("NOTIFY_SOCKET");
         foreach (var (name, value) in Variables)
         {
             start.Environment[name] = value;

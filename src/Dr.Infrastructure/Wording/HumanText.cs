@@ -66,4 +66,15 @@ public static class HumanText
             ? $"{text}, {Duration(TimeSpan.FromSeconds(seconds.Value))} left"
             : text;
     }
+
+    /// <summary>A duration in one or two units: <c>12 min</c>, <c>3 h 20 min</c>.</summary>
+    public static string Rough(TimeSpan time) =>
+        time switch
+        {
+            { TotalSeconds: < 99.5 } => $"{Math.Ceiling(time.TotalSeconds):0} s",
+            { TotalMinutes: < 59.5 } => $"{time.TotalMinutes:0} min",
+            { TotalHours: < 5 } when time.Minutes > 0 => $"{(int)time.TotalHours} h {time.Minutes} min",
+            { TotalHours: < 47.5 } => $"{time.TotalHours:0} h",
+            _ => $"{time.TotalDays:0} days",
+        };
 }

@@ -18,6 +18,15 @@ public interface IPartBrowser : IDisposable
     /// <returns>Null if no single item has that name.</returns>
     Task<WrittenItem?> WriteAsync(string name, Stream output, CancellationToken cancellationToken);
 
+    /// <summary>Writes a directory as a tar stream, without temporary files.</summary>
+    /// <param name="output">Called once the directory is found.</param>
+    /// <returns>Why its files may not be those of the point; null if no directory has that name.</returns>
+    Task<IReadOnlyList<string>?> WriteDirectoryAsync(
+        string name,
+        Func<Stream> output,
+        CancellationToken cancellationToken
+    ) => Task.FromResult<IReadOnlyList<string>?>(null);
+
     /// <summary>The text of those items that can be shown in a patch, by <see cref="PointItem.Key"/>. Never includes a secret.</summary>
     Task<IReadOnlyDictionary<string, string>> ReadTextsAsync(
         IReadOnlySet<string> keys,

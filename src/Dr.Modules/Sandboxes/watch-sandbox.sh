@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Waits until its input ends, and then kills the servers of a sandbox. Runs after process-functions.sh.
+# Waits until its input ends, and then kills the servers of a sandbox and removes its databases. Runs after process-functions.sh.
 #
 # Parameters: $1  the folder of the sandbox, with the process files of its servers
 # Input:      a pipe, which the kernel closes however Dr ends
@@ -27,3 +27,8 @@ for _ in 1 2 3 4 5; do
   done
   sleep 1
 done
+
+if [ -e "$marker" ]; then
+  chmod -R u+rwX "$folder"/*.untrusted
+  rm -rf "$folder"/*.untrusted
+fi

@@ -10,6 +10,7 @@ using Dr.Proofs;
 using Dr.Recovery;
 using Dr.Retention;
 using Dr.Runs;
+using Dr.Signing;
 using Dr.Stores;
 
 namespace Dr.Modules.Sources;
@@ -90,6 +91,10 @@ public interface ISourceModule
         CancellationToken cancellationToken
     ) => Task.FromResult<DateTimeOffset?>(null);
 
+    /// <summary>Null unless its data belongs to applications. That of at most one source does.</summary>
+    IApplicationCatalog? ApplicationsIn(IObjectReader store, StoreLayout layout, IReadOnlyList<TrustedKey> trusted) =>
+        null;
+
     /// <summary>Adds such captures to a point that holds the source.</summary>
     Task<AddedCaptures> AddCapturesAsync(CaptureQuery query, CancellationToken cancellationToken) =>
         throw new NotSupportedException($"{Name} has no captures");
@@ -154,6 +159,9 @@ public interface ISourceModule
     /// <summary>Reads single items of this source from a point that holds it; null if the source has none.</summary>
     /// <param name="scratch">A private folder for temporary files.</param>
     IPartBrowser? Browse(RestoreSource.FromPoint source, string scratch) => null;
+
+    /// <summary>Lets the user read a database inside its data; null if the source never has any.</summary>
+    IDatabaseCopy? OpenDatabase(DatabaseRequest request) => null;
 
     /// <summary>What a restore shows about this source of the point; null if it was not restored.</summary>
     SourceVerdict? Evaluate(Manifest manifest, RestorePlan plan, RestoreReport report) => null;

@@ -3,11 +3,12 @@ using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.History.Browsing;
 using Dr.Infrastructure.CommandLine;
+using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 
 namespace Dr.Restore.Commands;
 
-/// <summary>What <c>ls</c>, <c>get</c> and <c>diff</c> share: the cluster, the item argument, and how a point is opened.</summary>
+/// <summary>What <c>ls</c>, <c>get</c>, <c>sql</c> and <c>diff</c> share: the cluster, the item argument, and how a point is opened.</summary>
 internal sealed class BrowseOptions
 {
     private readonly Option<string> _cluster;
@@ -47,11 +48,16 @@ internal sealed class BrowseOptions
 
     /// <summary>Warns of what makes the items differ from those of the requested moment.</summary>
     /// <returns>The exit code of a command that reads these parts.</returns>
-    public static ErrorCode? Report(Invocation invocation, PointBrowser browser, IEnumerable<string> parts)
+    public static ErrorCode? Report(
+        Invocation invocation,
+        PointBrowser browser,
+        IEnumerable<string> parts,
+        string item = ""
+    )
     {
         var doubts = browser.Doubts.ToList();
         doubts.ForEach(doubt => invocation.Warn($"{doubt.Subject} {doubt.Message}"));
-        return MomentOptions.ReportOlder(invocation, browser.Source, parts)
+        return MomentOptions.ReportOlder(invocation, browser.Source, parts, item)
             ?? (doubts.Count > 0 ? ErrorCode.Degraded : null);
     }
 
@@ -64,6 +70,52 @@ internal sealed class BrowseOptions
 
     public ClusterOptions ClusterOf(Invocation invocation) =>
         invocation.ReadConfiguration().Cluster(invocation.Value(_cluster));
+
+    /// <summary>Finds a database on a volume, and uses a copy of it.</summary>
+    /// <param name="name">As the user wrote it, with or without its part.</param>
+    /// <returns>The exit code.</returns>
+    public async Task<ErrorCode?> UseDatabaseAsync(
+        Invocation invocation,
+        string point,
+        string name,
+        Func<DatabaseRequest, IDatabaseCopy, Task> use,
+        CancellationToken cancellationToken
+    )
+    {
+        const string Part = RestoreParts.Volumes;
+        var path = PathOf(invocation, name.Split(':')[0] == Part ? name : $"{Part}:{name}")!;
+        if (path.Name.Length == 0 || name.StartsWith($"{RestoreParts.MySql}:", StringComparison.Ordinal))
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                "no database on a volume is named",
+                "write its namespace or NAMESPACE/CLAIM; for the Rancher database, run `dr-restore get POINT mysql:SCHEMA.TABLE`"
+            );
+        }
+
+        using var points = Points.Of(invocation, invocation.Value(_cluster));
+        var sandbox = Points.SandboxOf(invocation, invocation.Value(_cluster));
+        var source = await _moment.OpenAsync(invocation, points, point, [Part], sandbox, cancellationToken);
+        ErrorCode? code = null;
+        var request = new DatabaseRequest(
+            path.Name,
+            source with
+            {
+                Catalog = points.Catalog,
+            },
+            await sandbox.OpenContextAsync(),
+            invocation.Note,
+            Warn
+        );
+        await use(request, invocation.Modules().First(module => module.Name == Part).OpenDatabase(request)!);
+        return code;
+
+        void Warn(string text)
+        {
+            invocation.Warn(text);
+            code = ErrorCode.Degraded;
+        }
+    }
 
     /// <param name="path">What will be read; null for everything.</param>
     /// <param name="atMoment">Whether <c>--at</c> applies to this point.</param>
@@ -90,6 +142,7 @@ internal sealed class BrowseOptions
             sandbox,
             cancellationToken
         );
+        MomentOptions.ReportMoments(invocation, source, parts);
         if (path is null && !hasServer && source.At is not null && source.Holds.Contains(RestoreParts.MySql))
         {
             invocation.Warn($"the tables are those of point {source.Point.Id}, not of the moment");

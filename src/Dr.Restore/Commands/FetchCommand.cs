@@ -22,7 +22,11 @@ internal sealed class FetchCommand : DrCommand
     };
 
     public FetchCommand(ProgramEnvironment environment)
-        : base(environment, "fetch", "Write the decrypted artifacts of a recovery point to files, never overwriting.")
+        : base(
+            environment,
+            "fetch",
+            "Write the decrypted artifacts of a recovery point to new files, without its volumes."
+        )
     {
         Arguments.Add(_point = RestoreArguments.Point(environment));
         Options.Add(_to);
@@ -51,6 +55,7 @@ internal sealed class FetchCommand : DrCommand
             sandbox: null,
             cancellationToken
         );
+        MomentOptions.ReportMoments(invocation, source, source.Holds);
         var computed = modules
             .Where(module => source.Replays.ContainsKey(module.Name))
             .Select(module => module.Changes!)
@@ -66,6 +71,13 @@ internal sealed class FetchCommand : DrCommand
             )
         );
         invocation.Write(report, console => Show(console, report));
+        if (source.Point.FilesSize > 0)
+        {
+            invocation.Note(
+                $"The files on volumes were not fetched. `dr-restore get {source.Point.Id} volumes:NAMESPACE/CLAIM >FILE.tar` writes one volume."
+            );
+        }
+
         var older = MomentOptions.ReportOlder(
             invocation,
             source,

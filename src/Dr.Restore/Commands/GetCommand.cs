@@ -1,6 +1,10 @@
 using System.CommandLine;
 using Dr.Errors;
+using Dr.History.Browsing;
 using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.FileSystem;
+using Dr.Modules.Sources;
+using Dr.Modules.Topology;
 using Dr.Restore.Views;
 
 namespace Dr.Restore.Commands;
@@ -15,8 +19,14 @@ internal sealed class GetCommand : DrCommand
         Description = "allow printing the etcd key of a Secret, or key material",
     };
 
+    private readonly Option<string> _table = new("--table")
+    {
+        Description = "write this table as SQL, from the database in volumes:NAMESPACE or volumes:NAMESPACE/CLAIM",
+        HelpName = "[DATABASE.][SCHEMA.]TABLE",
+    };
+
     public GetCommand(ProgramEnvironment environment)
-        : base(environment, "get", "Write one object, key or table of a recovery point to stdout.")
+        : base(environment, "get", "Write one object, key, table, file or directory of a recovery point to stdout.")
     {
         Arguments.Add(_point = RestoreArguments.Point(environment));
         Arguments.Add(
@@ -27,6 +37,7 @@ internal sealed class GetCommand : DrCommand
                 ArgumentArity.ExactlyOne
             )
         );
+        Options.Add(_table);
         Options.Add(_showSecrets);
         _browse = new BrowseOptions(this, environment);
     }
@@ -35,11 +46,24 @@ internal sealed class GetCommand : DrCommand
         [
             new("dr-restore get latest objects:Deployment/shop/web | kubectl apply -f -", "put one object back"),
             new("dr-restore get latest etcd:/app/settings > settings", "save the exact value of a key"),
-            new("dr-restore get latest mysql:cattle.host | mariadb scratch", "load a table into the schema scratch"),
+            new(
+                "dr-restore get latest mysql:cattle.host | mariadb scratch",
+                "load a table of the Rancher database into the schema scratch"
+            ),
+            new("dr-restore get latest volumes:shop/data/uploads | tar -x", "unpack a directory of a volume"),
+            new(
+                "dr-restore get latest volumes:shop --table orders --at 14:30 > orders.sql",
+                "save a table of an application"
+            ),
         ];
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
+        if (invocation.Value(_table) is { } table)
+        {
+            return await WriteTableAsync(invocation, table, cancellationToken);
+        }
+
         var path = _browse.PathOf(invocation, invocation.Required(_item))!;
         var browser = await _browse.OpenAsync(
             invocation,
@@ -48,6 +72,19 @@ internal sealed class GetCommand : DrCommand
             atMoment: true,
             cancellationToken
         );
+        using (var part = browser.Open(path.Part))
+        {
+            if (
+                await part.WriteDirectoryAsync(path.Name, () => ArchiveOutput(invocation, path), cancellationToken) is
+                { } doubts
+            )
+            {
+                doubts.ToList().ForEach(invocation.Warn);
+                return BrowseOptions.Report(invocation, browser, [path.Part], path.Name)
+                    ?? (doubts.Count > 0 ? ErrorCode.Degraded : null);
+            }
+        }
+
         var (content, warning) = await browser.GetAsync(path, invocation.Value(_showSecrets), cancellationToken);
         await using (content)
         {
@@ -63,6 +100,40 @@ internal sealed class GetCommand : DrCommand
             );
         }
 
-        return BrowseOptions.Report(invocation, browser, [path.Part]);
+        return BrowseOptions.Report(invocation, browser, [path.Part], path.Name);
+    }
+
+    private static Stream ArchiveOutput(Invocation invocation, ItemPath path) =>
+        invocation.Json || invocation.ProgramEnvironment.IsOutTerminal
+            ? throw new DrException(
+                ErrorCode.Usage,
+                $"{path} is a directory, and its tar stream is not written to a terminal or as JSON",
+                "add `| tar -x` or `> FILE.tar`, without --json; `dr-restore ls` lists its files"
+            )
+            : invocation.ProgramEnvironment.RawOut;
+
+    // Nothing is printed unless the dump is complete, because the output may be piped into a database.
+    private Task<ErrorCode?> WriteTableAsync(Invocation invocation, string table, CancellationToken cancellationToken)
+    {
+        return _browse.UseDatabaseAsync(
+            invocation,
+            invocation.Required(_point),
+            invocation.Required(_item),
+            WriteAsync,
+            cancellationToken
+        );
+
+        async Task WriteAsync(DatabaseRequest request, IDatabaseCopy copy)
+        {
+            await using var content = new ScratchStream(request.Context.Sandbox.Folder);
+            await copy.WriteTableAsync(table, content, cancellationToken);
+            content.Position = 0;
+            var path = new ItemPath(RestoreParts.Volumes, request.Name);
+            await invocation.WriteBytesAsync(
+                content,
+                bytes => ItemView.Of(request.Source.Point.Id, path, bytes),
+                cancellationToken
+            );
+        }
     }
 }

@@ -118,11 +118,13 @@ internal sealed class ListCommand : DrCommand
     {
         try
         {
-            return await DatabaseReach.ListWindowsAsync(points.Segments, usable, cancellationToken);
+            return await DatabaseReach.ListWindowsAsync(points.Segments, usable, application: null, cancellationToken);
         }
         catch (DrException exception)
         {
-            invocation.Warn($"cannot determine which moments of the databases are covered: {exception.Message}");
+            invocation.Warn(
+                $"cannot determine which moments of the databases on volumes are covered: {exception.Message}"
+            );
             return [];
         }
     }

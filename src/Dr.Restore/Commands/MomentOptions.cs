@@ -56,11 +56,12 @@ internal sealed class MomentOptions
     public static ErrorCode? ReportOlder(
         Invocation invocation,
         RestoreSource.FromPoint source,
-        IEnumerable<string> parts
+        IEnumerable<string> parts,
+        string item = ""
     )
     {
         var older = source
-            .Request.Moments.Where(part => part.Value.Shortfall is not null && parts.Contains(part.Key))
+            .Request.Moments.Where(part => part.Value.ShortfallOf(item) is not null && parts.Contains(part.Key))
             .ToList();
         foreach (var (part, moment) in older)
         {
@@ -69,6 +70,15 @@ internal sealed class MomentOptions
             );
         }
         return older.Count > 0 ? ErrorCode.Degraded : null;
+    }
+
+    /// <summary>Says on stderr which moments these parts reach.</summary>
+    public static void ReportMoments(Invocation invocation, RestoreSource.FromPoint source, IEnumerable<string> parts)
+    {
+        foreach (var decision in MomentDecisions.Of(source, [.. source.Holds.Intersect(parts)], invocation.Modules()))
+        {
+            invocation.Note($"{decision.What}: {decision.Value}; {decision.Why}");
+        }
     }
 
     /// <summary>Null if neither option is given.</summary>
@@ -92,7 +102,7 @@ internal sealed class MomentOptions
             ),
         };
 
-    /// <summary>Opens a point for reading, with the replays that the options ask for. Says on stderr which moments they reach.</summary>
+    /// <summary>Opens a point for reading, with the replays that the options ask for.</summary>
     /// <param name="parts">The parts to replay; null to ignore the options.</param>
     public async Task<RestoreSource.FromPoint> OpenAsync(
         Invocation invocation,
@@ -129,13 +139,6 @@ internal sealed class MomentOptions
         if (source.Point.DescribeGaps() is { } gaps)
         {
             invocation.Warn($"point {source.Point.Id} is {gaps}");
-        }
-
-        foreach (
-            var decision in MomentDecisions.Of(source, [.. source.Holds.Intersect(parts ?? [])], invocation.Modules())
-        )
-        {
-            invocation.ProgramEnvironment.Error.WriteLine($"{decision.What}: {decision.Value}; {decision.Why}");
         }
 
         return sandbox?.Attach(source) ?? source;

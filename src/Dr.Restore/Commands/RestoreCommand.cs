@@ -62,7 +62,7 @@ internal sealed class RestoreCommand : DrCommand
 
     private readonly Option<string> _user = new("--db-user")
     {
-        Description = "the database account that writes tables; default: the one in dr.yaml",
+        Description = "the account that writes tables of the Rancher database; default: the one in dr.yaml",
         HelpName = "NAME",
     };
 

@@ -21,7 +21,7 @@ internal sealed class ScopeOptions
     {
         Description =
             "which objects: namespace/NAME, kind=KIND, label=KEY=VALUE, KIND/NAMESPACE/NAME or KIND/NAME; "
-            + "comma-separated terms must all match, and each further --select adds more objects; only objects are then restored, or with --only volumes the data of the selected claims",
+            + "comma-separated terms must all match, and each further --select adds more objects; only objects are then restored, or with --only volumes the data of the selected claims. For a running cluster, `dr-restore restore` does this without an inventory",
         HelpName = "WHAT",
         DefaultValueFactory = _ => [],
         CustomParser = result => [.. result.Tokens.Select(token => token.Value)],

@@ -17,10 +17,13 @@ internal sealed class ShowCommand : DrCommand
     private readonly Argument<string> _point;
     private readonly Option<string> _cluster;
 
+    private readonly Option<bool> _id = new("--id") { Description = "print only its id" };
+
     public ShowCommand(ProgramEnvironment environment)
         : base(environment, "show", "Show the contents and state of a recovery point.")
     {
         Arguments.Add(_point = RestoreArguments.Point(environment));
+        Options.Add(_id);
         Options.Add(_cluster = RestoreArguments.Cluster(environment));
     }
 
@@ -37,6 +40,12 @@ internal sealed class ShowCommand : DrCommand
             points.Reader.Description,
             points.SelectAsync(invocation.Required(_point), cancellationToken)
         );
+        if (invocation.Value(_id))
+        {
+            await invocation.WriteLinesAsync(new { entry.Point.Id }, [$"{entry.Point.Id}"], cancellationToken);
+            return null;
+        }
+
         var view = PointView.Of(entry, await KnownHolds.ReadAsync(points.Catalog, cancellationToken));
         invocation.Write(view, console => Show(console, view, invocation.Clock.GetUtcNow()));
         return null;

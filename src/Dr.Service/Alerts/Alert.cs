@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Dr.Findings;
+using Dr.Protection;
 
 namespace Dr.Service.Alerts;
 
@@ -26,6 +27,36 @@ internal sealed record Alert(
 
     /// <summary>What its findings are about, one on each line. Points are left out, because every night has a new one.</summary>
     public string? About { get; init; }
+
+    /// <summary>The applications that it is about, separated by commas; null if there are none.</summary>
+    public string? Namespaces { get; init; }
+
+    /// <summary>One alert for several with the same key. A point repeats what the jobs of its namespaces have reported.</summary>
+    public static Alert Merge(IEnumerable<Alert> same)
+    {
+        var ordered = same.OrderByDescending(alert => (alert.Severity, alert.Count, alert.Message.Length)).ToList();
+        var spaces = new HashSet<string>();
+        var merged = new List<Alert>();
+        foreach (var alert in ordered)
+        {
+            var own = alert.Namespaces?.Split(", ") ?? [];
+            if (merged.Count == 0 || !spaces.IsSupersetOf(own))
+            {
+                spaces.UnionWith(own);
+                merged.Add(alert);
+            }
+        }
+
+        return ordered[0] with
+        {
+            Message =
+                string.Join('\n', merged.Take(MaxShown).Select(alert => alert.Message))
+                + (merged.Count > MaxShown ? $"\nand {merged.Count - MaxShown} more" : ""),
+            Count = merged.Sum(alert => alert.Count),
+            About = Join("\n", merged.Select(alert => alert.About)),
+            Namespaces = Join(", ", spaces.Order(StringComparer.Ordinal)),
+        };
+    }
 
     public static IEnumerable<Alert> Of(string subject, IEnumerable<Finding> findings) =>
         from finding in findings
@@ -59,7 +90,11 @@ internal sealed record Alert(
             findings.Count
         )
         {
-            About = string.Join('\n', about) is [_, ..] text ? text : null,
+            About = Join("\n", about),
+            Namespaces = Join(", ", findings.Select(StoredApplication.NameIn).Order(StringComparer.Ordinal)),
         };
     }
+
+    private static string? Join(string separator, IEnumerable<string?> parts) =>
+        string.Join(separator, parts.OfType<string>().Distinct()) is [_, ..] text ? text : null;
 }

@@ -17,7 +17,7 @@ internal static class AlertRules
                 )
                 .Where(alert => !IsSummary(memory, alert))
                 .GroupBy(alert => alert.Key)
-                .Select(same => same.MaxBy(alert => (alert.Severity, alert.Count, alert.Message.Length))!),
+                .Select(Alert.Merge),
         ];
 
     /// <summary>One alert for all clusters in the store.</summary>

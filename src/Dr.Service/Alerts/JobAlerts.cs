@@ -25,7 +25,10 @@ internal static class JobAlerts
     public static IEnumerable<Alert> Of(JobOutcome outcome, IReadOnlyList<Alert> before)
     {
         var cluster = outcome.Item.Cluster.ToString();
-        var findings = Alert.Of(cluster, outcome.Result.Findings).ToList();
+        var findings = Alert
+            .Of(cluster, outcome.Result.Findings)
+            .Select(alert => alert with { Namespaces = outcome.Item.Namespace ?? alert.Namespaces })
+            .ToList();
         if (outcome.IsGood)
         {
             return findings.Count > 0 || outcome.Result.Code is null
@@ -49,7 +52,11 @@ internal static class JobAlerts
     }
 
     private static Alert New(Severity severity, JobItem item, string how, string text, string hint) =>
-        new(severity, $"work.{item.Kind.Word()}-{how}", item.Cluster.ToString(), text, hint);
+        new(severity, $"work.{item.Kind.Word()}-{how}", item.Cluster.ToString(), text, hint)
+        {
+            About = item.Namespace,
+            Namespaces = item.Namespace,
+        };
 
     // Without these three jobs the cluster is unprotected. The others can wait until morning.
     private static Severity SeverityOf(JobKind kind) =>

@@ -31,6 +31,8 @@ internal sealed class ApiRoutes(
         read.MapGet("/clusters", () => status.All().Select(ApiCluster.Of)).WithSummary("Every cluster, worst first");
         read.MapGet(Cluster, (ClusterName cluster) => ApiCluster.Of(Find(cluster))).WithSummary("One cluster");
         read.MapGet($"{Cluster}/points", PointsAsync).WithSummary("Its recovery points, newest first");
+        read.MapGet($"{Cluster}/applications", (ClusterName cluster) => Find(cluster).Applications)
+            .WithSummary("Its applications with data, worst first, as of the last read of the store");
         read.MapGet(Point, PointAsync).WithSummary("The details of a point");
         read.MapGet($"{Cluster}/drills", (ClusterName cluster) => Find(cluster).Drills)
             .WithSummary("The evidence of its last drills, newest first");

@@ -99,13 +99,8 @@ internal sealed record NamespaceReport(
         };
     }
 
-    // At any later time, the log of a database would take it beyond the files.
     private static DateTimeOffset MomentOf(NamespaceCapture capture, CaptureBase start) =>
-        start.HasDatabaseLogs
-        && capture.Snapshots().Max(snapshot => snapshot.Moment) is { } moment
-        && moment >= capture.StartedAt
-            ? CaptureEntry.Truncate(moment)
-            : capture.CompletedAt;
+        start.HasDatabaseLogs ? capture.ExactTime() : capture.CompletedAt;
 
     private void Show(IAnsiConsole console, bool isContinuous)
     {

@@ -33,7 +33,7 @@ internal static class SharedDatabase
             return null;
         }
 
-        var text = reference.ReadText("the connection string of the database", environment.Variable).Trim();
+        var text = reference.ReadText("the connection string of the shared database", environment.Variable).Trim();
         try
         {
             using var connection = new NpgsqlConnection(text);

@@ -45,7 +45,7 @@ internal static class ClusterFacts
     private static Html Proven(ClusterStatus cluster)
     {
         var wanted = cluster.Protection is { } seen
-            ? $"objective: {PageLabels.Rough(seen.Objective.RecoveryPoint)}"
+            ? $"objective: {HumanText.Rough(seen.Objective.RecoveryPoint)}"
             : "";
         return cluster.NewestProven is { } proven
             ? (Html)$"<dd>{PageLabels.When(proven.Point.StartedAt, cluster.At)}</dd><dd>{wanted}</dd>"
@@ -54,19 +54,17 @@ internal static class ClusterFacts
 
     private static Html Recovery(ClusterStatus cluster)
     {
-        var wanted = cluster.Protection is { } seen
-            ? $"objective: {PageLabels.Rough(seen.Objective.RecoveryTime)}"
-            : "";
+        var wanted = cluster.Protection is { } seen ? $"objective: {HumanText.Rough(seen.Objective.RecoveryTime)}" : "";
         var scope = cluster.Protection?.Prediction switch
         {
             { ApplicationsSeconds: not null } both =>
-                $"control plane: {PageLabels.Rough(TimeSpan.FromSeconds(both.ControlPlaneSeconds))}; ",
+                $"control plane: {HumanText.Rough(TimeSpan.FromSeconds(both.ControlPlaneSeconds))}; ",
             { LacksVolumes: true } => "without the volumes; ",
             _ => "",
         };
         return cluster.Protection?.PredictedRecovery is { } time
             ? (Html)
-                $"<dd>about {PageLabels.Rough(time)}</dd><dd>{scope}{(cluster.IsRehearsed ? "" : "data only; ")}{wanted}</dd>"
+                $"<dd>about {HumanText.Rough(time)}</dd><dd>{scope}{(cluster.IsRehearsed ? "" : "data only; ")}{wanted}</dd>"
             : $"<dd>not measured</dd><dd>{wanted}</dd>";
     }
 

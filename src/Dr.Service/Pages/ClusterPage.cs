@@ -1,3 +1,4 @@
+using Dr.Application.Status;
 using Dr.Catalogs;
 using Dr.Findings;
 using Dr.Infrastructure.WebMarkup;
@@ -18,17 +19,9 @@ internal static class ClusterPage
     public static Html Of(ClusterStatus cluster, IReadOnlyList<KeptPoint> kept, bool all, Html actions)
     {
         var points = cluster.Points;
-        var findings = cluster.Protection?.Findings ?? [];
-        // A partial point is also a degraded one.
-        findings =
-        [
-            .. findings.Where(finding =>
-                finding.Code != Codes.Protection.Degraded
-                || findings.All(other => other.Code != Codes.Protection.Partial)
-            ),
-        ];
-        var databases = cluster.Databases;
-        var warned = databases
+        var findings = ClusterVerdict.WithoutSummary(cluster.Protection?.Findings ?? []);
+        var warned = cluster
+            .Applications.SelectMany(application => application.Databases)
             .Where(database => database.NotChecked is not null)
             .Select(database => database.Name)
             .ToHashSet();
@@ -40,9 +33,9 @@ internal static class ClusterPage
             {ClusterFacts.Of(cluster)}
             {NightStrip.Of(cluster.Nights)}{NightStrip.Legend()}
             {FindingList.Of(findings)}
+            {ApplicationTable.Of(cluster, all)}
             {FollowLines.Of(cluster.Followed, cluster.At, causes)}
             {CopyLines.Of(cluster.Copies)}
-            {DatabaseTable.Of(databases)}
             {JobLines.Running(cluster.Running, cluster.At)}
             {actions}
             {FailureLines.Section(cluster, all, causes)}
@@ -95,7 +88,7 @@ internal static class ClusterPage
                 point.StartedAt,
                 now
             )}</td><td class="state {entry.State.Word()}">{PageLabels.Of(entry.State)}</td>
-            <td class="number">{HumanText.Size((long)SizeOf(entry))}</td><td class="number">{PageLabels.Rough(
+            <td class="number">{HumanText.Size((long)SizeOf(entry))}</td><td class="number">{HumanText.Rough(
                 TimeSpan.FromSeconds(SecondsOf(entry))
             )}</td>
             <td>{string.Join(
@@ -137,7 +130,7 @@ internal static class ClusterPage
         TrendLine.Of(
             "Duration",
             [.. points.Reverse().Select(SecondsOf)],
-            seconds => PageLabels.Rough(TimeSpan.FromSeconds(seconds))
+            seconds => HumanText.Rough(TimeSpan.FromSeconds(seconds))
         );
 
     private static double SizeOf(CatalogEntry entry) => entry.Point.Size;

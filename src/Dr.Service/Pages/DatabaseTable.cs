@@ -4,7 +4,7 @@ using Dr.Proofs;
 
 namespace Dr.Service.Pages;
 
-/// <summary>The databases on a cluster's volumes: how each was copied, and when it last passed its check.</summary>
+/// <summary>The databases on an application's volumes: how each was copied, and when it last passed its check.</summary>
 internal static class DatabaseTable
 {
     public static Html Of(IReadOnlyList<DatabaseStatus> databases) =>
@@ -21,7 +21,7 @@ internal static class DatabaseTable
         database.Members is [var only]
             ? Row(only)
             : $"""
-                <tr><th scope="row">{database.Name}</th><td>{database.Summary}</td><td>{database.Copy}</td>
+                <tr><th scope="row" class="path">{database.Name}</th><td>{database.Summary}</td><td>{database.Copy}</td>
                 <td>{database.Members.Select(Member)}</td></tr>
                 """;
 
@@ -30,7 +30,7 @@ internal static class DatabaseTable
 
     private static Html Row(DatabaseStatus database) =>
         $"""
-            <tr><th scope="row">{database.Name}</th><td>{database.DescribeEngine()}</td><td>{database.Copy}</td>
+            <tr><th scope="row" class="path">{database.Name}</th><td>{database.DescribeEngine()}</td><td>{database.Copy}</td>
             <td>{database.DescribeChecks()}{NextStep.Of(database.NotChecked?.Hint ?? "")}</td></tr>
             """;
 }

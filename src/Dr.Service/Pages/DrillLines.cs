@@ -1,5 +1,6 @@
 using Dr.Drills;
 using Dr.Infrastructure.WebMarkup;
+using Dr.Infrastructure.Wording;
 
 namespace Dr.Service.Pages;
 
@@ -19,7 +20,7 @@ internal static class DrillLines
     private static Html Row(DrillReport drill, DateTimeOffset now) =>
         $"""
             <tr><th scope="row"><a href="/clusters/{drill.Cluster}">{drill.Cluster}</a></th>
-            <td>{PageLabels.When(drill.At, now)}</td><td>{PageLabels.Rough(TimeSpan.FromSeconds(drill.Seconds))}</td>
+            <td>{PageLabels.When(drill.At, now)}</td><td>{HumanText.Rough(TimeSpan.FromSeconds(drill.Seconds))}</td>
             <td><b class="{Tone(drill.Outcome)}">{drill.Outcome.Word()}</b>
             {drill.Point} in a {drill.Place.Word()} on {drill.By.Host}:
             <a href="{EvidenceRoutes.AddressOf(drill)}">evidence</a>

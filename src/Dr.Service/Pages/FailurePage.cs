@@ -1,4 +1,5 @@
 using Dr.Infrastructure.WebMarkup;
+using Dr.Infrastructure.Wording;
 using Dr.Runs;
 using Dr.Service.Status;
 using Dr.Service.Watching;
@@ -10,7 +11,7 @@ internal static class FailurePage
 {
     public static Html Of(ClusterStatus cluster, FailedBackup failure)
     {
-        var took = PageLabels.Rough(failure.EndedAt - failure.StartedAt);
+        var took = HumanText.Rough(failure.EndedAt - failure.StartedAt);
         var attempts = failure.Attempts > 1 ? $" It is the last of {failure.Attempts} attempts with this cause." : "";
         return $"""
             <h1>Failed backup</h1>

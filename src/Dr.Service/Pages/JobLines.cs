@@ -41,7 +41,7 @@ internal static class JobLines
 
     private static Html Running(RunningJob work, DateTimeOffset now) =>
         $"""
-            <li><b>{PageLabels.Of(work.Item.Kind)} of {work.Item.Subject}</b> for {PageLabels.Rough(
+            <li><b>{PageLabels.Of(work.Item.Kind)} of {work.Item.Subject}</b> for {HumanText.Rough(
                 now - work.StartedAt
             )}
             <ul>{work.Steps.Select(Step)}</ul></li>
@@ -61,7 +61,7 @@ internal static class JobLines
             <tr><th scope="row">{PageLabels.Of(
                 outcome.Item.Kind
             )} of <a href="/clusters/{outcome.Item.Cluster}">{outcome.Item.Subject}</a></th>
-            <td>{PageLabels.When(outcome.EndedAt, now)}</td><td>{PageLabels.Rough(outcome.EndedAt - outcome.StartedAt)}</td>
+            <td>{PageLabels.When(outcome.EndedAt, now)}</td><td>{HumanText.Rough(outcome.EndedAt - outcome.StartedAt)}</td>
             <td><b class="{Tone(outcome.Result.Code)}">{outcome.Result.Code?.Word() ?? "done"}</b> {outcome.Result.Text}
             {Hint(outcome.Result)}{FindingList.InBrief(outcome.Result.Findings)}</td></tr>
             """;

@@ -37,7 +37,7 @@ internal static class OverviewPage
             {ClusterFacts.Of(cluster)}
             {NightStrip.Of(cluster.Nights)}
             {JobLines.Paused(cluster.Pause)}
-            {Worst(cluster)}
+            {Worst(cluster)}{ApplicationTable.InBrief(cluster)}
             {FailureLines.Current(cluster)}
             {JobLines.Running(cluster.Running, cluster.At)}
             </article>

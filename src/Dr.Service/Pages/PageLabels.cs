@@ -41,20 +41,9 @@ internal static class PageLabels
             _ => "drill",
         };
 
-    /// <summary>A duration in one or two units: <c>12 min</c>, <c>3 h 20 min</c>.</summary>
-    public static string Rough(TimeSpan time) =>
-        time switch
-        {
-            { TotalSeconds: < 99.5 } => $"{Math.Ceiling(time.TotalSeconds):0} s",
-            { TotalMinutes: < 59.5 } => $"{time.TotalMinutes:0} min",
-            { TotalHours: < 5 } when time.Minutes > 0 => $"{(int)time.TotalHours} h {time.Minutes} min",
-            { TotalHours: < 47.5 } => $"{time.TotalHours:0} h",
-            _ => $"{time.TotalDays:0} days",
-        };
-
     /// <summary>A relative time, with the exact time as its tooltip.</summary>
     public static Html When(DateTimeOffset time, DateTimeOffset now) =>
-        Time(time, time > now ? $"in {Rough(time - now)}" : $"{Rough(now - time)} ago");
+        Time(time, time > now ? $"in {HumanText.Rough(time - now)}" : $"{HumanText.Rough(now - time)} ago");
 
     public static Html Exactly(DateTimeOffset time) =>
         Time(time, time.UtcDateTime.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture));

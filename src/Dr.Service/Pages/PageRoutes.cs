@@ -1,9 +1,12 @@
+using Dr.Application.Configuration;
+using Dr.Application.Status;
 using Dr.Errors;
 using Dr.Infrastructure.WebMarkup;
 using Dr.Service.Logins;
 using Dr.Service.Pages.Runbooks;
 using Dr.Service.Pruning;
 using Dr.Service.Status;
+using Dr.Service.Watching;
 using Dr.Service.Work;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -13,9 +16,11 @@ namespace Dr.Service.Pages;
 
 /// <summary>The read-only pages.</summary>
 internal sealed class PageRoutes(
+    DrConfiguration configuration,
     StatusTracker status,
     JobTracker work,
     HoldOperations keeping,
+    ApplicationTimelines timelines,
     PageFrame frame,
     TimeProvider clock,
     IJobSchedule schedule
@@ -25,6 +30,7 @@ internal sealed class PageRoutes(
     {
         routes.MapGet("/", Overview);
         routes.MapGet("/clusters/{cluster}", ClusterAsync);
+        routes.MapGet("/clusters/{cluster}/applications/{name}", ApplicationAsync);
         routes.MapGet("/clusters/{cluster}/points/{point}", PointAsync);
         routes.MapGet("/clusters/{cluster}/failures/{number}", Failure);
         routes.MapGet("/work", Work);
@@ -46,6 +52,36 @@ internal sealed class PageRoutes(
         var kept = await keeping.ReadAsync(cluster) ?? [];
         var actions = await ActionsAsync(context, cluster);
         return frame.Show(context, cluster.ToString(), ClusterPage.Of(seen, kept, all, actions));
+    }
+
+    private async Task<IResult> ApplicationAsync(
+        HttpContext context,
+        ClusterName cluster,
+        string name,
+        bool all = false
+    )
+    {
+        if (
+            status.Find(cluster) is not { } seen
+            || seen.Applications.FirstOrDefault(application => application.Name == name) is not { } application
+        )
+        {
+            return Results.NotFound();
+        }
+
+        var timeline = new ApplicationTimeline([], []);
+        try
+        {
+            timeline = await timelines.ReadAsync(seen.Protection!, name).WaitAsync(context.RequestAborted);
+        }
+        catch (DrException exception)
+        {
+            seen = seen with { WhyUnknown = exception.Message };
+        }
+
+        var report = new ApplicationReport(seen.At, cluster, application, timeline).WithCommands(configuration);
+        var page = ApplicationPage.Of(report, seen.HealthOf(application), seen.WhyUnknown, all);
+        return frame.Show(context, name, page);
     }
 
     private async Task<IResult> PointAsync(HttpContext context, ClusterName cluster, RecoveryPointId point)

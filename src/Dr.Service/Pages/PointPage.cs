@@ -64,7 +64,7 @@ internal static class PointPage
                 proof.Passed ? "passed" : "failed"
             )}</b>
             {PageLabels.When(proof.At, now)} on {proof.By.Host}{(
-                proof.Seconds is { } seconds ? $", in {PageLabels.Rough(TimeSpan.FromSeconds(seconds))}" : ""
+                proof.Seconds is { } seconds ? $", in {HumanText.Rough(TimeSpan.FromSeconds(seconds))}" : ""
             )}
             {FindingList.Of(proof.Findings)}</li>
             """;

@@ -1,3 +1,4 @@
+using Dr.Infrastructure.Wording;
 using Dr.Service.Status;
 
 namespace Dr.Service.Pages;
@@ -46,11 +47,11 @@ internal sealed record Verdict(string Answer, string Detail)
         }
 
         var who = clusters.Count == 1 ? $"{clusters[0].Name} can be restored" : "Every cluster can be restored";
-        var age = PageLabels.Rough(clusters.Max(cluster => cluster.ProvenAge!.Value));
+        var age = HumanText.Rough(clusters.Max(cluster => cluster.ProvenAge!.Value));
         var slowest = clusters.Max(cluster => cluster.Protection?.PredictedRecovery);
         var what = clusters.All(cluster => cluster.IsRehearsed) ? "" : "the data ";
         return slowest is { } time
-            ? $"{who} as it was {age} ago, {what}in about {PageLabels.Rough(time)}."
+            ? $"{who} as it was {age} ago, {what}in about {HumanText.Rough(time)}."
             : $"{who} as it was {age} ago.";
     }
 }

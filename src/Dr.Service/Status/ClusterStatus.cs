@@ -8,6 +8,7 @@ using Dr.Protection;
 using Dr.Segments;
 using Dr.Service.Copying;
 using Dr.Service.Following;
+using Dr.Service.Pages;
 using Dr.Service.Watching;
 using Dr.Service.Work;
 
@@ -57,13 +58,17 @@ internal sealed record ClusterStatus
                 At
             );
 
-    public IReadOnlyList<DatabaseStatus> Databases =>
-        Protection is null
+    /// <summary>Worst first.</summary>
+    public IReadOnlyList<ApplicationStatus> Applications =>
+        Protection is not { Applications.Count: > 0 }
             ? []
-            : new DatabaseReach(
-                Followed.FirstOrDefault(status => status.Source == StreamIndex.Source)?.Newest,
-                [.. Protection.Findings.Where(finding => finding.Code == Codes.Continuous.Damaged)]
-            ).Extend(DatabaseList.Of(Protection.Listing, SourceModules.BuiltIn));
+            : field ??= ApplicationStatus.Of(Protection, Logs, Verdict!.Findings, At);
+
+    private DatabaseReach Logs =>
+        new(
+            Followed.FirstOrDefault(status => status.Source == StreamIndex.Source)?.Newest,
+            [.. Protection!.Findings.Where(finding => finding.Code == Codes.Continuous.Damaged)]
+        );
 
     /// <summary>The failed backups of this instance, newest first.</summary>
     public IReadOnlyList<FailedBackup> Failures { get; init; } = [];
@@ -93,6 +98,15 @@ internal sealed record ClusterStatus
             ProtectionState.Attention => Health.Attention,
             // A forgotten pause stops all backups.
             ProtectionState.Protected => Pause is null ? Health.Protected : Health.Attention,
+            _ => Health.Unknown,
+        };
+
+    public Health HealthOf(ApplicationStatus application) =>
+        (WhyUnknown is null ? application.State : ProtectionState.Unknown) switch
+        {
+            ProtectionState.Protected => Health.Protected,
+            ProtectionState.Attention => Health.Attention,
+            ProtectionState.Unprotected => Health.Unprotected,
             _ => Health.Unknown,
         };
 

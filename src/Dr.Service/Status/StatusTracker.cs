@@ -50,6 +50,11 @@ internal sealed class StatusTracker(
                 .ThenBy(status => status.Name.ToString(), StringComparer.Ordinal),
         ];
 
+    public IEnumerable<ClusterStatus> WithApplications() =>
+        configuration
+            .Clusters.Where(cluster => protection.Find(cluster.Name) is { Applications.Count: > 0 })
+            .Select(Of);
+
     /// <summary>Null if dr.yaml has no such cluster.</summary>
     public ClusterStatus? Find(ClusterName name) =>
         configuration.Clusters.FirstOrDefault(cluster => cluster.Name == name) is { } cluster ? Of(cluster) : null;

@@ -18,6 +18,8 @@ internal static class TelemetryServices
     // Series that do not depend on clusters: alert channels and severities.
     private const int OtherSeries = 100;
 
+    private const int MaxApplications = 5000;
+
     // The possible outcomes of a job.
     private const int Outcomes = 4;
     private static readonly int s_kinds = Enum.GetValues<JobKind>().Length;
@@ -41,6 +43,7 @@ internal static class TelemetryServices
 
         builder
             .Services.AddSingleton<ServiceMetrics>()
+            .AddSingleton<ApplicationMetrics>()
             .AddSingleton<IJobObserver, RunMetrics>()
             .AddSingleton<IJobObserver, JobTraces>();
         var version = ProgramIdentity.Of(ServiceIdentity.Name).Version;
@@ -59,6 +62,7 @@ internal static class TelemetryServices
     public static void MapTelemetry(this WebApplication host)
     {
         host.Services.GetRequiredService<ServiceMetrics>();
+        host.Services.GetRequiredService<ApplicationMetrics>();
         host.MapPrometheusScrapingEndpoint("/metrics").RequireAuthorization(LoginServices.Read);
     }
 
@@ -70,9 +74,15 @@ internal static class TelemetryServices
         var counters = Limited(clusters * s_kinds * Outcomes);
         var gauges = Limited(clusters * s_kinds);
         metrics.AddView(instrument =>
-            !ReferenceEquals(instrument.Meter.Scope, factory) ? MetricStreamConfiguration.Drop
-            : instrument is Counter<long> ? counters
-            : gauges
+            instrument switch
+            {
+                _ when !ReferenceEquals(instrument.Meter.Scope, factory) => MetricStreamConfiguration.Drop,
+                _ when instrument.Name.StartsWith("dr_application_", StringComparison.Ordinal) => Limited(
+                    MaxApplications
+                ),
+                Counter<long> => counters,
+                _ => gauges,
+            }
         );
     }
 

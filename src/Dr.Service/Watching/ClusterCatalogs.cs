@@ -87,8 +87,18 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, ProgramEnvi
             );
         }
 
-        return reach.AddTo(seen, listed.Runs).With(listed.Damage).WithLogs(listed.LogBytes);
+        seen = reach.AddTo(seen, listed.Runs).With(listed.Damage).WithLogs(listed.LogBytes);
+        return await ApplicationsOf(cluster.Name).AddToAsync(seen, cancellationToken);
     }
+
+    /// <exception cref="KeyException">No trusted key is configured, or one cannot be read.</exception>
+    public ApplicationReader ApplicationsOf(ClusterName cluster) =>
+        new(
+            SourceModules.Of(environment),
+            _reader,
+            new StoreLayout(configuration.Store.Prefix, cluster),
+            Of(cluster).Trusted
+        );
 
     /// <summary>It can only list them, because it trusts no key.</summary>
     public CaptureLog CapturesOf(ClusterName cluster) =>

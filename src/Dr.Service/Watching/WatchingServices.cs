@@ -11,6 +11,7 @@ internal static class WatchingServices
             .AddSingleton<ClusterCatalogs>()
             .AddSingleton<ProtectionTracker>()
             .AddSingleton<ProtectionWatch>()
+            .AddSingleton<ApplicationTimelines>()
             .AddSingleton<NightHistory>()
             .AddSingleton<FailureHistory>()
             .AddSingleton<IJobObserver>(provider => provider.GetRequiredService<FailureHistory>())

@@ -26,6 +26,9 @@ public sealed record ObjectsObservation(
     /// <summary>How many Secrets have the data of the point; null unless they were asked for.</summary>
     public int? Secrets { get; init; }
 
+    /// <summary>The first few of the objects that were read and not selected.</summary>
+    public IReadOnlyList<string>? NotSelected { get; init; }
+
     /// <summary>Null unless the run was started by <c>restore</c>.</summary>
     public WorkloadsObservation? Workloads { get; init; }
 }

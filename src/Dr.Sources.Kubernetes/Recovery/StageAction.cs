@@ -36,7 +36,10 @@ internal sealed class StageAction(TargetCluster target, RestoreSource source) : 
         var types = await target.TypesAsync(client, cancellationToken);
         var existing = await new ExistingObjects(client, types).NoteAsync(staged, folder, cancellationToken);
         var quotas = await new QuotaCheck(client).RunAsync(staged, cancellationToken);
-        var facts = new StageFacts(staged.Objects.Count, writer.LeftOut, writer.Secrets);
+        var facts = new StageFacts(staged.Objects.Count, writer.LeftOut, writer.Secrets)
+        {
+            NotSelected = writer.NotSelected,
+        };
         var text =
             $"{facts.Objects} objects in {staged.Waves.Count} waves, {facts.LeftOut.Values.Sum()} left out, {existing} exist already";
         return StepOutcome.With(

@@ -10,4 +10,8 @@ internal sealed record StageFacts(
     int Objects,
     IReadOnlyDictionary<string, int> LeftOut,
     IReadOnlyList<SecretNeed> Secrets
-);
+)
+{
+    /// <inheritdoc cref="Planning.ObjectsObservation.NotSelected"/>
+    public IReadOnlyList<string>? NotSelected { get; init; }
+}

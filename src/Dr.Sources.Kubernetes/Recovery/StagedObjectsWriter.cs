@@ -16,6 +16,8 @@ namespace Dr.Sources.Kubernetes.Recovery;
 /// <summary>Selects objects from an archive and stages them. Overwrites the files of an earlier process.</summary>
 internal sealed class StagedObjectsWriter(ObjectsInventory inventory)
 {
+    private const int MaxNamed = 3;
+
     private readonly ObjectSelection _selection = new(inventory.Namespaces, inventory.Select);
     private readonly Dictionary<string, int> _leftOut = new(StringComparer.Ordinal);
     private readonly HashSet<ObjectNeed> _alongside = [];
@@ -29,6 +31,9 @@ internal sealed class StagedObjectsWriter(ObjectsInventory inventory)
 
     /// <summary>How many were left out, by the code of the rule.</summary>
     public IReadOnlyDictionary<string, int> LeftOut => _leftOut;
+
+    /// <inheritdoc cref="ObjectsObservation.NotSelected"/>
+    public List<string> NotSelected { get; } = [];
 
     /// <summary>Finalizers that Kubernetes itself does not handle, with the number of objects that have each and the first of them.</summary>
     public IReadOnlyDictionary<string, (int Count, string First)> Finalizers => _finalizers;
@@ -77,13 +82,20 @@ internal sealed class StagedObjectsWriter(ObjectsInventory inventory)
         var comes = _alongside.Contains(ObjectNeed.For(name));
         if (!comes)
         {
-            LeaveOut(RestoreRules.NotSelected);
+            LeaveOut(RestoreRules.NotSelected, name);
         }
 
         return comes;
     }
 
-    private void LeaveOut(LeftOutRule why) => _leftOut[why.Code] = _leftOut.GetValueOrDefault(why.Code) + 1;
+    private void LeaveOut(LeftOutRule why, ObjectName name)
+    {
+        _leftOut[why.Code] = _leftOut.GetValueOrDefault(why.Code) + 1;
+        if (why == RestoreRules.NotSelected && NotSelected.Count < MaxNamed)
+        {
+            NotSelected.Add($"{name}");
+        }
+    }
 
     private void WriteStatuses(ObjectArchive? archive, string file)
     {
@@ -114,7 +126,7 @@ internal sealed class StagedObjectsWriter(ObjectsInventory inventory)
             || !(isTemplate || ObjectSelection.BringsAlong(name) || stored.IsIn(_selection, null))
         )
         {
-            LeaveOut(why ?? RestoreRules.NotSelected);
+            LeaveOut(why ?? RestoreRules.NotSelected, name);
             return;
         }
 
@@ -129,7 +141,7 @@ internal sealed class StagedObjectsWriter(ObjectsInventory inventory)
         var isSelected = why is null && isCovered;
         if (why is not null || (!isSelected && !ObjectSelection.BringsAlong(name)))
         {
-            LeaveOut(why ?? RestoreRules.NotSelected);
+            LeaveOut(why ?? RestoreRules.NotSelected, name);
             return;
         }
 

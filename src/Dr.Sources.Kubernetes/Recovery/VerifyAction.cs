@@ -32,6 +32,7 @@ internal sealed class VerifyAction(TargetCluster target, RestoreSource source) :
         var seen = examination.ToObservation(TargetCluster.Words(client), facts.LeftOut) with
         {
             MissingSecrets = secrets.Count,
+            NotSelected = facts.NotSelected is [] ? null : facts.NotSelected,
         };
         var text =
             $"{seen.Equal} of {seen.Objects} as captured, {seen.Different} different, {seen.Missing} missing, {seen.MissingSecrets} Secrets missing";

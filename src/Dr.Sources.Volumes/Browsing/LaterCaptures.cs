@@ -44,13 +44,7 @@ internal sealed class LaterCaptures(CaptureQuery query)
     private static string NamespaceOf(VolumeSnapshot snapshot) => snapshot.Name.Split('/')[0];
 
     private bool IsLater(CaptureEntry entry) =>
-        entry.Kind != CaptureKind.Failed
-        && !(entry.StartedAt > query.At)
-        && (
-            _facts.Captures?.Ids.TryGetValue(entry.Namespace, out var own) == true
-                ? entry.Id > own
-                : entry.CompletedAt > _point.StartedAt
-        );
+        entry.Kind != CaptureKind.Failed && !(entry.StartedAt > query.At) && entry.IsAfter(_point, _facts);
 
     // Its own moment names a capture too, although it was still being stored then.
     private async ValueTask<bool> IsInTimeAsync(CaptureEntry entry, CancellationToken cancellationToken) =>

@@ -1,4 +1,8 @@
+using System.Formats.Tar;
 using System.Text;
+using System.Text.Json.Nodes;
+using Dr.Infrastructure.FileSystem;
+using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.Manifests;
 using Dr.Modules.Browsing;
@@ -54,15 +58,8 @@ internal sealed class VolumeBrowser(VolumeTools tools, RestoreSource.FromPoint s
             return null;
         }
 
-        // restic would write a directory as a tar archive.
         var restic = await new PointRepositories(tools, source, null, cancellationToken).OpenAsync(snapshot);
-        if (
-            !(
-                await SnapshotListing
-                    .ReadAsync(restic, snapshot, [path], scratch, cancellationToken)
-                    .ToListAsync(cancellationToken)
-            ).Exists(file => file.Path == path)
-        )
+        if ((await FindAsync(restic, snapshot, path, cancellationToken))?.TextAt("type") != "file")
         {
             return null;
         }
@@ -82,7 +79,76 @@ internal sealed class VolumeBrowser(VolumeTools tools, RestoreSource.FromPoint s
             : throw restic.Failure($"read {name}", result);
     }
 
+    public async Task<IReadOnlyList<string>?> WriteDirectoryAsync(
+        string name,
+        Func<Stream> output,
+        CancellationToken cancellationToken
+    )
+    {
+        if (Split(name) is not var (snapshot, path))
+        {
+            return null;
+        }
+
+        var restic = await new PointRepositories(tools, source, null, cancellationToken).OpenAsync(snapshot);
+        if (path.Length > 0)
+        {
+            if (
+                await FindAsync(restic, snapshot, path, cancellationToken) is not { } node
+                || node.TextAt("type") != "dir"
+            )
+            {
+                return null;
+            }
+
+            await output().WriteAsync(HeaderOf(node), cancellationToken);
+        }
+
+        var result = await restic.ReadAsync(
+            ["dump", "--archive=tar", $"{snapshot.Snapshot}:{snapshot.SnapshotPath}", $"/{path}"],
+            output(),
+            cancellationToken
+        );
+        return result.Succeeded
+            ? [.. SnapshotDoubts.Of(snapshot)]
+            : throw restic.Failure($"complete the archive of {name}", result);
+    }
+
     public void Dispose() { }
+
+    // restic's archive has only the contents of the directory, so tar would create it with another owner and mode.
+    private static byte[] HeaderOf(JsonObject directory)
+    {
+        // Go's fs.FileMode has the special bits elsewhere.
+        var mode = (long)directory["mode"]!;
+        var special =
+            ((mode & (1 << 22)) == 0 ? 0 : UnixFileMode.SetGroup)
+            | ((mode & (1 << 20)) == 0 ? 0 : UnixFileMode.StickyBit);
+        using var header = new MemoryStream();
+        using var tar = new TarWriter(header);
+        tar.WriteEntry(
+            new PaxTarEntry(TarEntryType.Directory, $"{directory.TextAt("path")![1..]}/")
+            {
+                Mode = (UnixFileMode)(mode & 0x1FF) | special,
+                Uid = (int)Math.Min((long)directory["uid"]!, int.MaxValue),
+                Gid = (int)Math.Min((long)directory["gid"]!, int.MaxValue),
+                ModificationTime = new[] { (DateTimeOffset)directory["mtime"]!, DateTimeOffset.UnixEpoch }.Max(),
+            }
+        );
+
+        // Before the writer ends the archive.
+        return header.ToArray();
+    }
+
+    private async Task<JsonObject?> FindAsync(
+        LocalRestic restic,
+        VolumeSnapshot snapshot,
+        string path,
+        CancellationToken cancellationToken
+    ) =>
+        await SnapshotListing
+            .ReadNodesAsync(restic, snapshot, [$"/{path}"], scratch, cancellationToken)
+            .FirstOrDefaultAsync(node => node.TextAt("path") == $"/{path}", cancellationToken);
 
     private static PointItem Item(string name, long size, string version) =>
         new(name, size, PointItem.FingerprintOf(Encoding.UTF8.GetBytes(version)));

@@ -30,6 +30,9 @@ internal abstract class DatabaseEngine
     /// <summary>Null if a proof cannot check it.</summary>
     public virtual IEngineCheck? Check => null;
 
+    /// <summary>Null unless it has SQL. It needs a <see cref="Check"/>, whose programs it uses.</summary>
+    public virtual IEngineClient? Client => null;
+
     /// <summary>Null if a restore ends with its files.</summary>
     public virtual IServerRecovery? Recovery => null;
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Dr.Manifests;
 using Dr.Stores;
 
 namespace Dr.Sources.Volumes.Format;
@@ -57,6 +58,10 @@ public sealed record CaptureEntry(
         ObjectKey.Parse(
             $"{PrefixIn(layout)}{Namespace}/{Id}_{Text(StartedAt)}_{Text(CompletedAt)}_{Kind.Word()}_{Hash}{Suffix}"
         );
+
+    /// <param name="facts">Those of the point.</param>
+    public bool IsAfter(RecoveryPoint point, VolumesFacts facts) =>
+        facts.Captures?.Ids.TryGetValue(Namespace, out var own) == true ? Id > own : CompletedAt > point.StartedAt;
 
     /// <summary>Whether it counts for a backup that was due at that time.</summary>
     public bool IsSince(DateTimeOffset since, DateTimeOffset now) =>

@@ -67,6 +67,12 @@ public sealed record NamespaceCapture
     [JsonIgnore]
     public DrException? Failure { get; init; }
 
+    /// <summary>The time for <c>--at</c>. At any later one, the log of a database would take it beyond the files.</summary>
+    public DateTimeOffset ExactTime() =>
+        Snapshots().Max(snapshot => snapshot.Moment) is { } moment && moment >= StartedAt
+            ? CaptureEntry.Truncate(moment)
+            : CompletedAt;
+
     public IEnumerable<Finding> AllFindings() => Volumes.SelectMany(volume => volume.Findings).Concat(Findings);
 
     public IEnumerable<VolumeSnapshot> Snapshots() =>

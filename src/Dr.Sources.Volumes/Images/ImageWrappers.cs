@@ -28,6 +28,8 @@ internal sealed class ImageWrappers(ImageRoot image, string server, string folde
     /// <summary>The directory above that of the server's program, on this machine.</summary>
     public string Prefix => image.Resolve($"{server}/../..") ?? image.Folder;
 
+    private string Exports => field ??= string.Join(' ', Variables().Select(SshCommandLine.Quote));
+
     private string Locales => Path.Join(folder, "locales");
 
     /// <param name="tools">The names of further programs in the server's directory.</param>
@@ -42,25 +44,37 @@ internal sealed class ImageWrappers(ImageRoot image, string server, string folde
         }
 
         Directory.CreateDirectory(Bin);
-        var variables = string.Join(' ', Variables().Select(SshCommandLine.Quote));
+
         foreach (var name in tools.Union([Path.GetFileName(server)]))
         {
-            WriteScript(name, CommandOf(Require($"{server}/../{name}")), variables);
+            WriteScript(name, CommandOf(Require($"{server}/../{name}")));
         }
 
         if (serverName is not null && serverName != Path.GetFileName(server))
         {
             var program = Require(server);
             var link = File.CreateSymbolicLink(Path.Join(folder, serverName), program);
-            WriteScript(serverName, [.. CommandOf(program)[..^1], link.FullName], variables);
+            WriteScript(serverName, [.. CommandOf(program)[..^1], link.FullName]);
         }
     }
 
-    private void WriteScript(string name, string[] command, string variables)
+    /// <summary>After <see cref="Write"/>: adds those of these programs that the image has.</summary>
+    public void AddClients(IEnumerable<string> names)
+    {
+        foreach (var name in names)
+        {
+            if (image.Resolve($"{server}/../../bin/{name}") is { } program)
+            {
+                WriteScript(name, CommandOf(program));
+            }
+        }
+    }
+
+    private void WriteScript(string name, string[] command)
     {
         var words = string.Join(' ', command.Select(SshCommandLine.Quote));
         var script = Path.Join(Bin, name);
-        File.WriteAllText(script, $"#!/bin/sh\nexport {variables}\nexec {words} \"$@\"\n");
+        File.WriteAllText(script, $"#!/bin/sh\nexport {Exports}\nexec {words} \"$@\"\n");
         File.SetUnixFileMode(script, Executable);
     }
 

@@ -28,6 +28,18 @@ internal sealed class DatabaseProof(
 
     public static string CacheIn(Sandbox sandbox) => Path.Combine(sandbox.Folder, "restic-cache");
 
+    /// <returns>Null if a database of that size may be restored.</returns>
+    public static EngineVerdict? FindLackOfSpace(Sandbox sandbox, long? bytes)
+    {
+        var space = new DriveInfo(sandbox.Folder).AvailableFreeSpace / 2;
+        return bytes > space
+            ? EngineVerdict.NotChecked(
+                $"it is larger than half of the free space of the sandbox, {HumanText.Size(space)}",
+                "set clusters[].proof.directory in dr.yaml to a folder on a larger disk"
+            )
+            : null;
+    }
+
     /// <summary>Small ones come first, so that they are checked every night. Then the one that has waited longest. Pure.</summary>
     public static List<StoredDatabase> InTurn(IEnumerable<StoredDatabase> databases, DatabaseHistory history) =>
         [
@@ -142,13 +154,9 @@ internal sealed class DatabaseProof(
             return exemption;
         }
 
-        var space = new DriveInfo(context.Sandbox.Folder).AvailableFreeSpace / 2;
-        if (database.Bytes > space)
+        if (FindLackOfSpace(context.Sandbox, database.Bytes) is { } lack)
         {
-            return EngineVerdict.NotChecked(
-                $"it is larger than half of the free space of the sandbox, {HumanText.Size(space)}",
-                "set clusters[].proof.directory in dr.yaml to a folder on a larger disk"
-            );
+            return lack;
         }
 
         return isLate ? EngineVerdict.NotChecked("it waits for its turn", MoreTime) with { IsWaiting = true } : null;

@@ -17,12 +17,15 @@ internal sealed class DatabaseTrial(
     Sandbox sandbox,
     EngineCatalog engines,
     EnginePrograms programs,
-    FileBatches batches
+    FileBatches? batches = null
 )
 {
     private const string LogFile = "replay";
 
     private readonly OwnPrograms _own = new(repositories, sandbox);
+
+    /// <summary>Takes the place of the engine's check; null for that check.</summary>
+    public Func<RestoredDatabase, CancellationToken, Task<EngineVerdict>>? Use { get; init; }
 
     /// <summary>Of fetching and replaying the last log.</summary>
     public TimeSpan ReplayTime { get; private set; }
@@ -35,7 +38,7 @@ internal sealed class DatabaseTrial(
         CancellationToken cancellationToken
     )
     {
-        if (await batches.FindPassedAsync(stored, cancellationToken) is { } passed)
+        if (batches is not null && await batches.FindPassedAsync(stored, cancellationToken) is { } passed)
         {
             return (stored, passed);
         }
@@ -248,7 +251,7 @@ internal sealed class DatabaseTrial(
         }
 
         ReplayTime += sandbox.Clock.GetElapsedTime(startedAt);
-        var verdict = await stored.Engine.Check!.RunAsync(restored, cancellationToken);
+        var verdict = await (Use ?? stored.Engine.Check!.RunAsync)(restored, cancellationToken);
         var lacksParts = PartsOf(stored).Count < database.Parts?.Count;
         return verdict.State == SourceProofState.Failed && mayLackFiles && lacksParts
             ? EngineVerdict.Scattered(verdict.Detail)

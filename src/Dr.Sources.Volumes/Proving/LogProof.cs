@@ -212,8 +212,7 @@ internal sealed class LogProof(
             cancellationToken
         );
         var programs = new EnginePrograms(context.Options, context.Programs, _clock);
-        var batches = new FileBatches(repositories, context.Sandbox, programs, [], context.Options.Deadline);
-        var trial = new DatabaseTrial(repositories, new(snapshots, 0), context.Sandbox, engines, programs, batches);
+        var trial = new DatabaseTrial(repositories, new(snapshots, 0), context.Sandbox, engines, programs);
         var verdict =
             await trial.FindObstacleAsync(stored, cancellationToken)
             ?? (await trial.RunAsync(stored, isGuess: false, cancellationToken)).Verdict!;

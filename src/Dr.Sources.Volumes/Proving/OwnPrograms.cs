@@ -71,6 +71,7 @@ internal sealed class OwnPrograms(PointRepositories repositories, Sandbox sandbo
         var check = database.Engine.Check!;
         var name = check.ServerNameOf(Path.GetFileName(programs.Server));
         wrappers.Write(check.Tools, name);
+        wrappers.AddClients(database.Engine.Client?.Tools ?? []);
         await RunAsync(ShareScript, folder, cancellationToken);
         var server = Path.Join(wrappers.Bin, name);
         return new(server, ConfinedPrograms.In(wrappers.Bin) with { AreUntrusted = true })

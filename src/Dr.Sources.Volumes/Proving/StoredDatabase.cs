@@ -85,6 +85,7 @@ internal sealed record StoredDatabase(VolumeSnapshot Snapshot, SnapshotDatabase 
                         Member = members[stored.Name].FirstOrDefault(),
                         CapturedAt = stored.Snapshot.CapturedAt,
                         LogEnd = stored.Database.Member?.LogEnd,
+                        HasSql = stored.Engine.Client is not null,
                     },
                 }
             );

@@ -56,7 +56,7 @@ internal sealed class DatabasePlanner(
         using var client = volumes.IsRebuild ? null : await api.ConnectAsync(cancellationToken);
         var images = await FindImagesAsync(planned.SelectMany(group => group), cancellationToken);
         var databases = new List<PlannedDatabase>();
-        var logs = new LogPlanner(source, setup, volumes.IsRebuild);
+        var logs = new LogPlanner(source, setup.RunsFolder, setup.Clock, volumes.IsRebuild);
         foreach (var group in planned)
         {
             var related = known.FindAll(group[0].IsRelatedTo);

@@ -19,12 +19,12 @@ internal sealed class LogPlanner
     private readonly bool _isRebuild;
     private readonly Dictionary<string, long?> _timelines = [];
 
-    public LogPlanner(RestoreSource.FromPoint source, RestoreSetup setup, bool isRebuild)
+    public LogPlanner(RestoreSource.FromPoint source, string scratch, TimeProvider clock, bool isRebuild)
     {
         _source = source;
         _isRebuild = isRebuild;
-        _logs = StoredLogs.Of(source, setup.RunsFolder);
-        _index = new(_logs.Segments, setup.Clock);
+        _logs = StoredLogs.Of(source, scratch);
+        _index = new(_logs.Segments, clock);
     }
 
     /// <summary>By name: the earlier snapshots that replace those of the source, because no log continues those.</summary>

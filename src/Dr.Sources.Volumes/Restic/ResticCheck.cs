@@ -1,5 +1,6 @@
 using Dr.Errors;
 using Dr.Findings;
+using Dr.Modules.Restores;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;
 
@@ -40,6 +41,39 @@ internal static class ResticCheck
                 Unsealed = Damaged(restic.Files, "restic check failed"),
             }
             : throw restic.Failure("check the data", result);
+    }
+
+    /// <summary>Checks the structure of all repositories of a point.</summary>
+    public static async Task<IReadOnlyList<Finding>> RunAllAsync(
+        VolumeTools tools,
+        RestoreSource.FromPoint source,
+        CancellationToken cancellationToken
+    )
+    {
+        if (tools.Program is null)
+        {
+            return
+            [
+                new Finding(
+                    Severity.Warning,
+                    Codes.Volumes.NoRestic,
+                    "restic",
+                    "the volume data was not opened: restic is not installed on this machine",
+                    VolumeTools.InstallHint
+                ),
+            ];
+        }
+
+        var repositories = new PointRepositories(tools, source, null, cancellationToken);
+        var findings = new List<Finding?>();
+        foreach (
+            var snapshot in VolumesFacts.Of(source.Point.Manifest).Snapshots.DistinctBy(snapshot => snapshot.Repository)
+        )
+        {
+            findings.Add(await RunAsync(await repositories.OpenAsync(snapshot), null, cancellationToken));
+        }
+
+        return [.. findings.OfType<Finding>()];
     }
 
     public static Finding Damaged(ResticFiles files, string detail) =>

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Text.Json.Nodes;
 using Dr.Infrastructure.FileSystem;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Volumes.Format;
@@ -10,23 +11,39 @@ internal static class SnapshotListing
 {
     /// <param name="below">Files or directories, relative to the volume. The empty path stands for all files.</param>
     /// <param name="scratch">A private folder for temporary files.</param>
-    public static async IAsyncEnumerable<SnapshotFile> ReadAsync(
+    public static IAsyncEnumerable<SnapshotFile> ReadAsync(
         LocalRestic restic,
         VolumeSnapshot snapshot,
         IEnumerable<string> below,
+        string scratch,
+        CancellationToken cancellationToken
+    ) =>
+        ReadNodesAsync(
+                restic,
+                snapshot,
+                ["--recursive", .. below.Select(path => $"/{path}")],
+                scratch,
+                cancellationToken
+            )
+            .Where(node => node.TextAt("type") == "file")
+            .Select(node => new SnapshotFile(
+                node.TextAt("path")![1..],
+                (long?)node["size"] ?? 0,
+                $"{node["mtime"]} {node["mode"]} {node["uid"]} {node["gid"]}"
+            ));
+
+    /// <summary>The entries of any type that <c>restic ls</c> prints for these arguments.</summary>
+    public static async IAsyncEnumerable<JsonObject> ReadNodesAsync(
+        LocalRestic restic,
+        VolumeSnapshot snapshot,
+        IEnumerable<string> arguments,
         string scratch,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
         await using var output = new ScratchStream(scratch);
         var result = await restic.ReadAsync(
-            [
-                "ls",
-                "--json",
-                "--recursive",
-                $"{snapshot.Snapshot}:{snapshot.SnapshotPath}",
-                .. below.Select(path => $"/{path}"),
-            ],
+            ["ls", "--json", $"{snapshot.Snapshot}:{snapshot.SnapshotPath}", .. arguments],
             output,
             cancellationToken
         );
@@ -40,13 +57,9 @@ internal static class SnapshotListing
 
         while (await lines.ReadLineAsync(cancellationToken) is { } line)
         {
-            if (ResticOutput.Parse(line) is { } node && node.TextAt("type") == "file")
+            if (ResticOutput.Parse(line) is { } node)
             {
-                yield return new SnapshotFile(
-                    node.TextAt("path")![1..],
-                    (long?)node["size"] ?? 0,
-                    $"{node["mtime"]} {node["mode"]} {node["uid"]} {node["gid"]}"
-                );
+                yield return node;
             }
         }
     }

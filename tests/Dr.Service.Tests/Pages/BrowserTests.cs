@@ -72,6 +72,21 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
     }
 
     [Fact]
+    public async Task The_pages_of_200_applications_are_readable()
+    {
+        await ApplicationPageTests.AddPointAsync(_lab.Programs.Points);
+        await _lab.InspectAsync();
+        const string Cluster = "/clusters/production";
+
+        await EvaluateAsync(
+            await OpenAsync(ColorScheme.Dark),
+            ["/", Cluster, $"{Cluster}/applications/team-7", $"{Cluster}/applications/{ApplicationPageTests.Worst}"]
+        );
+
+        Assert.Empty(_complaints);
+    }
+
+    [Fact]
     public async Task Failed_and_unknown_states_are_as_readable_as_healthy_ones()
     {
         var page = await OpenAsync(ColorScheme.Light);

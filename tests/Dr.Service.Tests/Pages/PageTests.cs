@@ -226,7 +226,7 @@ public sealed partial class PageTests : IAsyncLifetime
 
         var (least, most) = (HumanText.Size(small.StoredSize), HumanText.Size(large.StoredSize));
         Assert.Contains($"Size of 2 points, between {least} and {most}", page, StringComparison.Ordinal);
-        var longest = PageLabels.Rough(large.CompletedAt - large.StartedAt);
+        var longest = HumanText.Rough(large.CompletedAt - large.StartedAt);
         Assert.Contains($"Duration of 2 points, between 0 s and {longest}", page, StringComparison.Ordinal);
         Assert.Contains("5 of 5 agreed on their data at revision 30", page, StringComparison.Ordinal);
         Assert.Equal(5, page.Split("<code>912697523</code>").Length - 1);

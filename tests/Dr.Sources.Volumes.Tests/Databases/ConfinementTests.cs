@@ -62,7 +62,7 @@ public sealed class ConfinementTests : IDisposable
                 "-ec",
                 $"""
                 mkdir {_outer}/work {_outer}/dr; touch {_outer}/key; chmod -R a+rwX {_outer}; mount --bind {AppContext.BaseDirectory} {_outer}/dr
-                DOTNET_EnableDiagnostics=0 exec setpriv --reuid={user} --regid={user} --clear-groups {_outer}/dr/dr-restore {role} {_outer}/work /usr/bin '' /usr/bin/python3 -c "$0" {_outer} {(
+                DOTNET_EnableDiagnostics=0 exec setpriv --reuid={user} --regid={user} --clear-groups {_outer}/dr/dr-restore {role} {_outer}/work /usr/bin '' '' /usr/bin/python3 -c "$0" {_outer} {(
                     (IPEndPoint)tcp.LocalEndpoint
                 ).Port}
                 """,
@@ -72,6 +72,39 @@ public sealed class ConfinementTests : IDisposable
         );
 
         Assert.Equal($"{allowed} [] False 0000000000000000", result.Succeeded().Output.Trim());
+    }
+
+    [Fact]
+    public async Task A_client_reaches_its_own_server_whichever_socket_it_names()
+    {
+        const string Client = """
+            import socket, sys
+            own = socket.socket(socket.AF_UNIX); own.connect(sys.argv[1]); own.send(b"x")
+            try: socket.socket(); print("tcp")
+            except PermissionError: pass
+            """;
+        using var server = Listen("server");
+        using var other = Listen("other");
+        File.SetUnixFileMode(_outer, (UnixFileMode)511);
+        var client = new ConfinedClient(
+            new(_outer, new([], []), TimeProvider.System),
+            $"{_outer}/server",
+            TimeProvider.System
+        );
+
+        var result = await client.RunAsync(["python3", "-c", Client, $"{_outer}/other"], null, Cancellation);
+
+        Assert.Equal((0, "", ""), (result.ExitCode, result.Output, result.Error));
+        Assert.Equal((true, false), (server.Poll(0, SelectMode.SelectRead), other.Poll(0, SelectMode.SelectRead)));
+
+        Socket Listen(string name)
+        {
+            var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+            socket.Bind(new UnixDomainSocketEndPoint($"{_outer}/{name}"));
+            socket.Listen();
+            File.SetUnixFileMode($"{_outer}/{name}", (UnixFileMode)511);
+            return socket;
+        }
     }
 
     [Fact]
@@ -124,7 +157,7 @@ public sealed class ConfinementTests : IDisposable
 
         var result = await StockTools.RunAsync(
             "/usr/bin/python3",
-            ["-c", WithoutLandlock, ConfinedLauncher.Program, role, _outer, "", "", "/usr/bin/touch", "ran"],
+            ["-c", WithoutLandlock, ConfinedLauncher.Program, role, _outer, "", "", "", "/usr/bin/touch", "ran"],
             cancellationToken: Cancellation
         );
 

@@ -49,7 +49,11 @@ public sealed class DamagedDatabaseTests(SharedApiServer servers) : IAsyncLifeti
         Assert.Equal("ok", await _lab.ShellAsync("sqlite3 data/app.db 'PRAGMA integrity_check'"));
         await _lab.BackUpAsync();
         await _lab.ProveAsync(0);
-        Assert.Contains("last passed", (await _lab.RunAsync(0, "dr-service status")).Out, StringComparison.Ordinal);
+        Assert.Contains(
+            "last passed",
+            (await _lab.RunAsync(0, $"dr-service status -n {_lab.Space}")).Out,
+            StringComparison.Ordinal
+        );
         await _lab.RunAsync(0, "dr-service prune production");
         Assert.Equal("proven", await _lab.StatesAsync());
     }

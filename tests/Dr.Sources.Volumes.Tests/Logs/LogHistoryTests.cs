@@ -66,6 +66,11 @@ public sealed class LogHistoryTests(SharedApiServer servers) : LogSite(servers)
             ],
             entries.Select(entry => entry.What)
         );
+        var dump = await Fixture.RunAsync(
+            0,
+            $"dr-restore get latest volumes:{Fixture.Space} --table small --at {entries[2].Before}"
+        );
+        Assert.Contains("FROM stdin;\n1\n2\n3\n4\n", dump.Out, StringComparison.Ordinal);
         Assert.Equal("4999", await QueryAtAsync(server, entries[0].Before));
         Assert.Equal("8", await QueryAtAsync(server, entries[4].Before, "SELECT count(*) FROM \"odd name\""));
         Assert.Equal("9", await QueryAtAsync(server, entries[5].Before, "\\c shop\nSELECT count(*) FROM sale"));

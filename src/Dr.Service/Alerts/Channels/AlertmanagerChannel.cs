@@ -67,15 +67,23 @@ internal sealed class AlertmanagerChannel(
             labels["cluster"] = alert.Subject;
         }
 
+        var annotations = new Dictionary<string, string>
+        {
+            ["summary"] = alert.Message,
+            ["description"] = alert.Hint,
+            ["runbook_url"] = text.RunbookOf(alert),
+        };
+
+        // Not a label, because the labels identify the alert.
+        if (alert.Namespaces is { } namespaces)
+        {
+            annotations["namespaces"] = namespaces;
+        }
+
         return new
         {
             labels,
-            annotations = new Dictionary<string, string>
-            {
-                ["summary"] = alert.Message,
-                ["description"] = alert.Hint,
-                ["runbook_url"] = text.RunbookOf(alert),
-            },
+            annotations,
             startsAt = notice.Since,
             endsAt,
         };

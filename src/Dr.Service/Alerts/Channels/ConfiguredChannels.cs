@@ -22,7 +22,7 @@ internal sealed class ConfiguredChannels : IDisposable
         _logger = logger ?? NullLogger<ConfiguredChannels>.Instance;
         _environment = environment;
         _options = configuration.Alerts;
-        Channels = [.. _options.Channels.Select(Open)];
+        Channels = [.. _options.Channels.Select(channel => Open(channel, NoticeText.For(configuration)))];
         Heartbeat = _options.Heartbeat is { } heartbeat
             ? new WebHeartbeat(Open("the dead-man's switch", heartbeat.Webhook), heartbeat.Post)
             : null;
@@ -34,10 +34,8 @@ internal sealed class ConfiguredChannels : IDisposable
 
     public void Dispose() => _webhooks.ForEach(webhook => webhook.Dispose());
 
-    private IAlertChannel Open(AlertChannelOptions options)
-    {
-        var text = new NoticeText(_options.Runbooks);
-        return options switch
+    private IAlertChannel Open(AlertChannelOptions options, NoticeText text) =>
+        options switch
         {
             { Alertmanager: { } manager } => new AlertmanagerChannel(
                 options,
@@ -49,7 +47,6 @@ internal sealed class ConfiguredChannels : IDisposable
             { Email: { } email } => new EmailChannel(options, email, _options.Repeat, text, _environment, _logger),
             _ => throw new ArgumentException($"channel {options.Name} has no type", nameof(options)),
         };
-    }
 
     private Webhook Open(string what, WebhookOptions options)
     {

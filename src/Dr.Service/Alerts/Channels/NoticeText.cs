@@ -1,14 +1,17 @@
 using System.Globalization;
+using System.Net;
+using Dr.Application.Configuration;
 using Dr.Application.Runbooks;
 
 namespace Dr.Service.Alerts.Channels;
 
 /// <summary>Formats alerts as text: the cluster, the problem, the next step and the runbook.</summary>
-/// <param name="runbooks">The base URL of the runbooks; null to use their paths in the repository.</param>
-internal sealed class NoticeText(Uri? runbooks)
+/// <param name="runbooks">The base URL of the runbooks.</param>
+internal sealed class NoticeText(Uri runbooks)
 {
     // Longer messages are not read, so further alerts are only named. The web interface has their details.
     private const int Most = 20;
+    private const int MaxNamespaces = 3;
 
     public static string Subject(IReadOnlyList<Notice> notices)
     {
@@ -32,11 +35,19 @@ internal sealed class NoticeText(Uri? runbooks)
         return string.Join("\n\n", blocks.Concat(rest));
     }
 
-    public string RunbookOf(Alert alert)
+    /// <summary>By default, alerts link to the runbooks that this service serves.</summary>
+    public static NoticeText For(DrConfiguration configuration)
     {
-        var page = RunbookPage.Of(alert.Code);
-        return runbooks is null ? $"runbooks/{page}" : $"{runbooks.ToString().TrimEnd('/')}/{page}";
+        var own = new UriBuilder(configuration.Service.Listen) { Path = "runbooks" };
+        if (own.Host is "0.0.0.0" or "[::]")
+        {
+            own.Host = Dns.GetHostName();
+        }
+
+        return new(configuration.Alerts.Runbooks ?? own.Uri);
     }
+
+    public string RunbookOf(Alert alert) => $"{runbooks.ToString().TrimEnd('/')}/{RunbookPage.Of(alert.Code)}";
 
     private string Block(Notice notice)
     {
@@ -56,7 +67,15 @@ internal sealed class NoticeText(Uri? runbooks)
     }
 
     private static string About(Alert alert) =>
-        alert.Subject.Length > 0 ? $"{alert.Subject}, {alert.Code}" : alert.Code;
+        alert.Subject.Length > 0 ? $"{alert.Subject}, {alert.Code}{Where(alert)}" : alert.Code;
+
+    private static string Where(Alert alert) =>
+        alert.Namespaces?.Split(", ") switch
+        {
+            null => "",
+            { Length: <= MaxNamespaces } => $" in {alert.Namespaces}",
+            var many => $" in {string.Join(", ", many[..MaxNamespaces])} and other namespaces",
+        };
 
     private static string Time(DateTimeOffset time) =>
         time.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);

@@ -43,6 +43,19 @@ internal sealed partial class MySqlCheck(MySqlEngine engine) : IEngineCheck
 
     public async Task<EngineVerdict> RunAsync(RestoredDatabase database, CancellationToken cancellationToken)
     {
+        var tables = new TableInspection(database.Clock);
+        var server = await ServeAsync(database, tables.RunAsync, cancellationToken);
+        return EngineVerdict.Worst([tables.Verdict, server]);
+    }
+
+    /// <summary>Recovers the server, and serves it to a client as <see cref="ConfinedServer.RunAsync"/> does.</summary>
+    /// <returns>What the server's log shows.</returns>
+    public static async Task<EngineVerdict> ServeAsync(
+        RestoredDatabase database,
+        Func<string, CancellationToken, Task> client,
+        CancellationToken cancellationToken
+    )
+    {
         // The server needs the size of each file of its system tablespace.
         var settings = database.Database.Settings;
         if (
@@ -60,7 +73,6 @@ internal sealed partial class MySqlCheck(MySqlEngine engine) : IEngineCheck
         }
 
         // A server says so if it needs an option that was not recorded.
-        var tables = new TableInspection(database.Clock);
         var ended = await ServeAsync(command);
         if (HasPrinted(ended, "Different lower_case_table_names"))
         {
@@ -75,10 +87,10 @@ internal sealed partial class MySqlCheck(MySqlEngine engine) : IEngineCheck
             ended = await ServeAsync(command);
         }
 
-        return EngineVerdict.Worst([tables.Verdict, EvaluateLog(ended)]);
+        return EvaluateLog(ended);
 
         Task<HostResult> ServeAsync(List<string> parameters) =>
-            ConfinedServer.RunAsync(database, s_serve, parameters, tables.RunAsync, cancellationToken);
+            ConfinedServer.RunAsync(database, s_serve, parameters, client, cancellationToken);
     }
 
     private static EngineVerdict EvaluateLog(HostResult server)

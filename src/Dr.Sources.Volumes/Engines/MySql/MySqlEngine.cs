@@ -43,6 +43,8 @@ internal sealed partial class MySqlEngine : DatabaseEngine
 
     public override IEngineCheck Check { get; }
 
+    public override IEngineClient Client => new MySqlClients(this);
+
     public override IServerRecovery Recovery { get; } = new MySqlRecovery();
 
     /// <summary>The engine that a version string or a banner names.</summary>

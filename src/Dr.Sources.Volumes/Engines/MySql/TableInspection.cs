@@ -1,3 +1,4 @@
+using Dr.Infrastructure.CommandLine;
 using Dr.Sources.Volumes.Databases;
 using MySqlConnector;
 
@@ -66,6 +67,13 @@ internal sealed class TableInspection(TimeProvider clock)
         {
             Tables = tables.Count(table => table[0] is not ("mysql" or "sys") && table[3] != "SEQUENCE"),
         };
+    }
+
+    /// <returns>The schema, the name, the engine and the type of each table.</returns>
+    public async Task<List<string[]>> ListAsync(string sockets, CancellationToken cancellationToken)
+    {
+        await using var connection = await WaitForServerAsync(sockets, cancellationToken);
+        return await QueryAsync(connection, Tables, cancellationToken);
     }
 
     /// <summary><c>CHECK TABLE</c> only counts the entries of an index, so this statement compares their values with the rows.</summary>

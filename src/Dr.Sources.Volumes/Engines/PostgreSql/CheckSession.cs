@@ -9,6 +9,9 @@ namespace Dr.Sources.Volumes.Engines.PostgreSql;
 /// <remarks>Each character of its texts is one byte of the server's, because a name need not be valid in any encoding.</remarks>
 internal sealed class CheckSession(NpgsqlDataSource source, NpgsqlConnection connection) : IAsyncDisposable
 {
+    /// <summary>The superuser that <c>recover.sh</c> creates.</summary>
+    public const string Role = "dr_proof_of_restore";
+
     private List<KeyValuePair<string, string>> _applied = [];
 
     /// <summary>False if the server has refused a setting, such as a time zone that this machine lacks.</summary>
@@ -25,7 +28,7 @@ internal sealed class CheckSession(NpgsqlDataSource source, NpgsqlConnection con
         {
             Host = sockets,
             Database = database,
-            Username = "dr_proof_of_restore",
+            Username = Role,
             Password = "none",
             RequireAuth = "None",
             SslMode = SslMode.Disable,

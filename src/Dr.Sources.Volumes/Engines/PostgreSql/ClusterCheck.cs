@@ -8,7 +8,7 @@ using Npgsql;
 namespace Dr.Sources.Volumes.Engines.PostgreSql;
 
 /// <summary>Recovers the cluster in <c>data</c>, verifies its checksums, and inspects all its databases. A gap in one step does not stop the others.</summary>
-internal sealed partial class ClusterCheck(RestoredDatabase database, int major)
+internal sealed partial class ClusterCheck(RestoredDatabase database)
 {
     private const string Checksums = """
         control=$(pg_controldata data) || exit
@@ -27,7 +27,7 @@ internal sealed partial class ClusterCheck(RestoredDatabase database, int major)
     private EngineVerdict _worst = EngineVerdict.Passed;
     private long? _tables;
 
-    public int Major => major;
+    public int Major { get; } = int.Parse(database.Database.Version!.Split('.')[0], provider: null);
 
     public PostgreSqlSettings Settings { get; } =
         new(Path.Join(database.Folder.Path, "data"), database.Database.Settings);
@@ -50,15 +50,9 @@ internal sealed partial class ClusterCheck(RestoredDatabase database, int major)
             Add(PostgreSqlCheck.Problems.Evaluate("pg_checksums found damaged pages", checksums));
         }
 
-        if (
-            isRecovered
-            && _worst.State != SourceProofState.Failed
-            && await ConfinedServer.RunAsync(database, s_serve, Settings.Libraries, InspectAsync, cancellationToken)
-                is { Succeeded: false } server
-        )
+        if (isRecovered && _worst.State != SourceProofState.Failed)
         {
-            var log = server with { Error = Routine().Replace(server.Error, "") };
-            Add(PostgreSqlCheck.Problems.Evaluate("its server ended during the check", log));
+            await ServeAsync(InspectAsync, cancellationToken);
         }
 
         return _worst with
@@ -67,12 +61,29 @@ internal sealed partial class ClusterCheck(RestoredDatabase database, int major)
         };
     }
 
+    /// <summary>Recovers the cluster and serves it to a client, without any check.</summary>
+    public async Task<EngineVerdict> OpenAsync(DatabasesClient client, CancellationToken cancellationToken)
+    {
+        if (await RecoverAsync(cancellationToken))
+        {
+            await ServeAsync(client, cancellationToken);
+        }
+
+        return _worst;
+    }
+
     public void Add(EngineVerdict problem) => _worst = EngineVerdict.Worst([_worst, problem]);
+
+    public void AddUnopened(string name, PostgresException error)
+    {
+        var problem = CheckSession.Readable($"{name}: {CheckSession.Describe(error)}");
+        Add(PostgreSqlCheck.Problems.Evaluate("one of its databases cannot be opened", problem));
+    }
 
     private async Task<bool> RecoverAsync(CancellationToken cancellationToken)
     {
         const string Failed = "its recovery failed";
-        string[] parameters = [$"{major}", ""];
+        string[] parameters = [$"{Major}", ""];
         var result = await database.Folder.RunAsync(s_recover, parameters, cancellationToken);
 
         // Not every library works in single-user mode, so they are loaded only if one has written WAL of its own.
@@ -98,20 +109,41 @@ internal sealed partial class ClusterCheck(RestoredDatabase database, int major)
         return result.Succeeded;
     }
 
-    private async Task InspectAsync(string sockets, CancellationToken cancellationToken)
+    private async Task ServeAsync(DatabasesClient client, CancellationToken cancellationToken)
     {
-        await using var session = await WaitForServerAsync(sockets, cancellationToken);
+        var server = await ConfinedServer.RunAsync(
+            database,
+            s_serve,
+            Settings.Libraries,
+            QueryAsync,
+            cancellationToken
+        );
+        if (!server.Succeeded)
+        {
+            var log = server with { Error = Routine().Replace(server.Error, "") };
+            Add(PostgreSqlCheck.Problems.Evaluate("its server ended during the check", log));
+        }
+
+        async Task QueryAsync(string sockets, CancellationToken stop)
+        {
+            await using var session = await WaitForServerAsync(sockets, stop);
+            var rows = await session.QueryAsync(CheckStatements.Databases, stop);
+            await client(sockets, rows.ConvertAll(row => row[0]), stop);
+        }
+    }
+
+    private async Task InspectAsync(string sockets, List<string> names, CancellationToken cancellationToken)
+    {
         var tables = 0L;
-        foreach (var row in await session.QueryAsync(CheckStatements.Databases, cancellationToken))
+        foreach (var name in names)
         {
             try
             {
-                tables += await new DatabaseInspection(this, sockets, row[0]).RunAsync(cancellationToken);
+                tables += await new DatabaseInspection(this, sockets, name).RunAsync(cancellationToken);
             }
             catch (PostgresException error) when (error.InvariantSeverity != "PANIC")
             {
-                var problem = CheckSession.Readable($"{row[0]}: {CheckSession.Describe(error)}");
-                Add(PostgreSqlCheck.Problems.Evaluate("one of its databases cannot be opened", problem));
+                AddUnopened(name, error);
             }
         }
 
@@ -147,3 +179,7 @@ internal sealed partial class ClusterCheck(RestoredDatabase database, int major)
     )]
     private static partial Regex Routine();
 }
+
+/// <param name="sockets">The folder of the server's socket.</param>
+/// <param name="names">Of its databases.</param>
+internal delegate Task DatabasesClient(string sockets, List<string> names, CancellationToken cancellationToken);

@@ -59,9 +59,7 @@ internal sealed partial class PostgreSqlCheck : IEngineCheck
     }
 
     public Task<EngineVerdict> RunAsync(RestoredDatabase database, CancellationToken cancellationToken) =>
-        new ClusterCheck(database, int.Parse(SeriesOf(database.Database.Version)!, provider: null)).RunAsync(
-            cancellationToken
-        );
+        new ClusterCheck(database).RunAsync(cancellationToken);
 
     [GeneratedRegex(@"(?<=\(PostgreSQL\) )[0-9.]+")]
     private static partial Regex BannerVersion();

@@ -20,6 +20,8 @@ internal sealed partial class PostgreSqlEngine : DatabaseEngine
 
     public override IEngineCheck Check { get; } = new PostgreSqlCheck();
 
+    public override IEngineClient Client { get; } = new PostgreSqlClients();
+
     public override IServerRecovery Recovery { get; } = new PostgreSqlRecovery();
 
     public override IEngineLog Log { get; } = new PostgreSqlLog();

@@ -23,6 +23,8 @@ internal sealed class SqliteEngine : DatabaseEngine
 
     public override IEngineCheck Check { get; } = new SqliteCheck();
 
+    public override IEngineClient Client { get; } = new SqliteClients();
+
     public override IEnumerable<FoundDatabase> Recognize(FileSamples files) =>
         from file in files.All
         where Signature.IsIn(file.Head)

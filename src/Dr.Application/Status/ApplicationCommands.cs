@@ -1,0 +1,78 @@
+using Dr.Catalogs;
+using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.Wording;
+using Dr.Modules.Topology;
+using Dr.Protection;
+using Dr.Segments;
+
+namespace Dr.Application.Status;
+
+/// <summary>Complete commands for one application, with its newest good backup. Pure.</summary>
+public static class ApplicationCommands
+{
+    /// <param name="backUp">The command that backs up its cluster.</param>
+    /// <param name="options">Those that select its cluster and its store, each with a space before it.</param>
+    public static IEnumerable<Example> Of(ApplicationReport report, string backUp, string options)
+    {
+        var (_, _, application, timeline) = report;
+        var name = application.Name;
+        yield return new($"{backUp} --namespace {name}", "Back it up before a change");
+        yield return Restore($"history namespace/{name} --since 24h", "See what has changed");
+        var good = timeline.Backups.Where(backup => backup.Problem is null).ToList();
+
+        // A rollback needs the objects of the same moment.
+        if (good.Find(backup => backup.Point is not null || HasObjects(timeline, backup.Time)) is { } whole)
+        {
+            yield return Restore(
+                $"rollback namespace/{name} {OptionOf(whole)}",
+                $"Roll it back to {HumanText.Time(whole.Time)}"
+            );
+        }
+
+        yield return Restore($"restore namespace/{name} --before-deletion", "Restore it after a deletion");
+        if (good is not [var newest, ..])
+        {
+            yield break;
+        }
+
+        var state = newest.Point is { } point ? $"{point}" : $"{PointSelector.Latest} {OptionOf(newest)}";
+        if (
+            application.Databases.Where(database => database.HasSql).MinBy(database => database.Version is null) is
+            { } database
+        )
+        {
+            yield return Restore(
+                $"sql {state} {SshCommandLine.QuoteIfNeeded(database.Name)}",
+                "Query a copy of its database"
+            );
+        }
+
+        var claims = application.Claims.Where(claim => claim.Moment is not null);
+        if (
+            claims.MinBy(claim =>
+                application.Databases.Count(database =>
+                    database.Name.StartsWith($"{claim.Name}:", StringComparison.Ordinal)
+                )
+            ) is
+            { } files
+        )
+        {
+            yield return new(
+                $"dr-restore get {state} volumes:{files.Name}{options} > {Path.GetFileName(files.Name)}.tar",
+                "Save the files of a claim"
+            );
+        }
+
+        Example Restore(string arguments, string purpose) => new($"dr-restore {arguments}{options}", purpose);
+    }
+
+    /// <summary>How <c>rollback</c> and <c>restore</c> name a backup.</summary>
+    public static string OptionOf(ApplicationBackup backup) =>
+        backup.Point is { } point ? $"--from {point}" : $"--at {RestoreMoment.Text(backup.Time)}";
+
+    private static bool HasObjects(ApplicationTimeline timeline, DateTimeOffset time) =>
+        timeline.Windows.Any(window =>
+            window.Source == RestoreParts.Objects && window.From <= time && time <= window.Until
+        );
+}

@@ -1,0 +1,99 @@
+using System.CommandLine;
+using Dr.Application.Configuration;
+using Dr.Errors;
+using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.Wording;
+using Dr.Modules.Sandboxes;
+
+namespace Dr.Application.Status;
+
+/// <summary>The result of <c>status -n</c>, and the content of an application's page.</summary>
+public sealed record ApplicationReport(
+    DateTimeOffset At,
+    ClusterName Cluster,
+    ApplicationStatus Application,
+    ApplicationTimeline Timeline
+)
+{
+    public IReadOnlyList<Example> Commands { get; private init; } = [];
+
+    /// <param name="given">The options that select the store, each with a space before it; null for the primary store of that file.</param>
+    public ApplicationReport WithCommands(DrConfiguration configuration, string? given = null)
+    {
+        var isSystemWide = configuration.File == ConfigurationFile.SystemWide;
+        var file =
+            isSystemWide || configuration.Kit is not null
+                ? ""
+                : $" --config {SshCommandLine.QuoteIfNeeded(configuration.File)}";
+
+        // The packaged service must own what a backup writes.
+        var account =
+            isSystemWide && new ServerPrograms(null).Find(null, "as-dr-service") is not null ? "as-dr-service " : "";
+        var options = (configuration.Clusters.Count > 1 ? $" --cluster {Cluster}" : "") + (given ?? file);
+        return this with
+        {
+            Commands = [.. ApplicationCommands.Of(this, $"{account}dr-service backup {Cluster}{file}", options)],
+        };
+    }
+
+    /// <exception cref="DrException">The store cannot be read, or its newest point has no such application.</exception>
+    internal static async Task<ApplicationReport> ReadAsync(
+        Invocation invocation,
+        DrConfiguration configuration,
+        ClusterOptions cluster,
+        string name,
+        CancellationToken cancellationToken
+    )
+    {
+        if (name.Length == 0 || !name.All(character => char.IsAsciiLetterOrDigit(character) || character == '-'))
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                $"'{name}' is not the name of a namespace",
+                "`dr-restore status --all` lists the applications"
+            );
+        }
+
+        var summary = await ClusterSummary.ReadAsync(invocation, configuration, cluster, cancellationToken);
+        var listing =
+            summary.Listing
+            ?? throw new DrException(ErrorCode.Failed, summary.Findings[0].Message, summary.Findings[0].Hint);
+        using var points = new ConfiguredPoints(configuration, cluster, invocation.ProgramEnvironment);
+        var timeline = await new ApplicationReader(
+            invocation.Modules(),
+            points.Reader,
+            points.Layout,
+            points.Trusted
+        ).ReadTimelineAsync(name, listing, cancellationToken);
+        var application =
+            summary.Applications.FirstOrDefault(application => application.Name == name)
+            ?? throw Unknown(summary, name, timeline);
+        var shared =
+            from option in invocation.Options.OfType<Option<string>>()
+            where option.Recursive && invocation.IsGiven(option)
+            select $" {option.Name} {SshCommandLine.QuoteIfNeeded(invocation.Value(option)!)}";
+        return new ApplicationReport(invocation.Clock.GetUtcNow(), cluster.Name, application, timeline).WithCommands(
+            configuration,
+            string.Concat(shared)
+        );
+    }
+
+    private static DrException Unknown(ClusterSummary summary, string name, ApplicationTimeline timeline)
+    {
+        var nearest = Spelling.Nearest(name, summary.Applications.Select(application => application.Name));
+        var hint = (timeline.Backups, nearest) switch
+        {
+            ([var last, ..], _) =>
+                $"its last backup is from {HumanText.Time(last.Time)}; `dr-restore restore namespace/{name} {ApplicationCommands.OptionOf(last)}` restores it",
+            (_, not null) => $"did you mean `{nearest}`?",
+            _ =>
+                $"`dr-restore status --all` lists the applications with data, and `dr-restore ls latest -n {name}` the objects of this one",
+        };
+        return new(
+            ErrorCode.Usage,
+            $"the newest backup of {summary.Cluster} has no volume in the namespace '{name}'",
+            hint
+        );
+    }
+}

@@ -1,0 +1,118 @@
+using Dr.Findings;
+using Dr.Proofs;
+using Dr.Protection;
+
+namespace Dr.Application.Status;
+
+/// <summary>What the loss of one application would cost now. Pure.</summary>
+/// <param name="Name">Its namespace.</param>
+public sealed record ApplicationStatus(
+    string Name,
+    IReadOnlyList<StoredClaim> Claims,
+    IReadOnlyList<DatabaseStatus> Databases,
+    IReadOnlyList<Finding> Findings
+)
+{
+    public ProtectionState State { get; private init; }
+
+    /// <summary>Why it is not protected, in a few words; null if it is.</summary>
+    public string? Problem { get; private init; }
+
+    public long Bytes => Claims.Sum(claim => claim.Bytes);
+
+    /// <summary>Of its oldest claim; null if one has no backup.</summary>
+    public DateTimeOffset? Moment =>
+        Claims.Any(claim => claim is { IsLeftOut: false, Moment: null }) ? null : Claims.Min(claim => claim.Moment);
+
+    /// <summary>Since then, a point with its claims and each of its databases have passed a proof. Null if one never has.</summary>
+    public DateTimeOffset? ProvenAt { get; private init; }
+
+    /// <summary>From the start of a rebuild until it has its data; null if that was not measured.</summary>
+    public double? RestoreSeconds { get; private init; }
+
+    /// <param name="findings">All of the cluster.</param>
+    /// <returns>Worst first.</returns>
+    public static IReadOnlyList<ApplicationStatus> Of(
+        ClusterProtection seen,
+        DatabaseReach logs,
+        IEnumerable<Finding> findings,
+        DateTimeOffset now
+    )
+    {
+        var history = seen.Listing.DatabaseHistory();
+        var byApplication = findings.ToLookup(StoredApplication.NameIn);
+        var failed = history
+            .Current.Where(database => database.Failure is not null)
+            .ToLookup(database => StoredApplication.NameIn(database.Name));
+        return
+        [
+            .. seen
+                .Applications.Select(StatusOf)
+                .OrderByDescending(application => application.State)
+                .ThenBy(application => application.Moment)
+                .ThenBy(application => application.Name, StringComparer.Ordinal),
+        ];
+
+        ApplicationStatus StatusOf(StoredApplication stored)
+        {
+            // A damaged database may no longer be recognized.
+            var databases = logs.Extend([
+                .. stored.Databases.Select(history.StatusOf).UnionBy(failed[stored.Name], database => database.Name),
+            ]);
+            var proofs = databases
+                .Where(database => database.Exemption is null)
+                .Select(database => history.LastSoundAt(database.Name))
+                .Append(stored.ProvenAt);
+            var own = stored.Findings.UnionBy(byApplication[stored.Name], finding => (finding.Code, finding.Subject));
+            var status = new ApplicationStatus(
+                stored.Name,
+                stored.Claims,
+                databases,
+                [.. own.Where(finding => finding.IsDegrading).OrderByDescending(finding => finding.Severity)]
+            )
+            {
+                // Null sorts first.
+                ProvenAt = proofs.Order().First(),
+                RestoreSeconds = seen.Prediction?.SecondsOf(stored.Name),
+            };
+            var (state, problem) = status.Evaluate(now - seen.Objective.RecoveryPoint, stored.ProvenAt);
+            return status with { State = state, Problem = problem };
+        }
+    }
+
+    /// <summary>The age of its files, and that of the databases whose logs are stored.</summary>
+    public string DescribeLoss(DateTimeOffset now, Func<TimeSpan, string> duration)
+    {
+        if (Moment is not { } moment)
+        {
+            return Claims.Any(claim => claim.Moment is not null) ? "whole claims" : "everything";
+        }
+
+        var followed =
+            from engine in Databases.GroupBy(database => database.Engine)
+            where engine.All(database => database.FromChanges)
+            select $" ({engine.Key}: {Since(engine.Min(database => database.Moment!.Value))})";
+        return Since(moment) + string.Concat(followed);
+
+        string Since(DateTimeOffset time) => duration(now > time ? now - time : TimeSpan.Zero);
+    }
+
+    private (ProtectionState, string?) Evaluate(DateTimeOffset oldestAllowed, DateTimeOffset? pointProvenAt) =>
+        this switch
+        {
+            { Moment: null } => (ProtectionState.Unprotected, "a claim has no usable backup"),
+            _ when Databases.Any(database => database.Failure is not null) => (
+                ProtectionState.Unprotected,
+                "a database is damaged"
+            ),
+            _ when Moment < oldestAllowed => (ProtectionState.Unprotected, "older than the objective"),
+            _ when Databases.Any(database => database.NotChecked is not null) => (
+                ProtectionState.Attention,
+                "a database is not checked"
+            ),
+            { Findings: [var worst, ..] } => (ProtectionState.Attention, worst.Code),
+            { ProvenAt: null } => (ProtectionState.Attention, "not proven yet"),
+            _ when pointProvenAt < oldestAllowed => (ProtectionState.Attention, "not proven within the objective"),
+            _ => (ProtectionState.Protected, null),
+        };
+}

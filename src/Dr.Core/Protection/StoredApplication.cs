@@ -1,0 +1,52 @@
+using Dr.Findings;
+using Dr.Proofs;
+
+namespace Dr.Protection;
+
+/// <summary>The newest backup of a namespace that has data.</summary>
+/// <param name="Findings">About its claims.</param>
+public sealed record StoredApplication(
+    string Name,
+    IReadOnlyList<StoredClaim> Claims,
+    IReadOnlyList<ProofRow> Databases,
+    IReadOnlyList<Finding> Findings
+)
+{
+    /// <summary>It was backed up after the point, which therefore does not have these findings.</summary>
+    public bool IsAfterPoint { get; init; }
+
+    /// <summary>When the newest proven point was proven; null unless it has all these claims.</summary>
+    public DateTimeOffset? ProvenAt { get; init; }
+
+    /// <summary>The application in the name of a claim or a database; null for any other name.</summary>
+    public static string? NameIn(string item) =>
+        item.Split('/', 2) is [[_, ..] name, _] && !name.AsSpan().ContainsAny(":. ") ? name : null;
+
+    /// <summary>The application that a finding is about; null if it is about none.</summary>
+    public static string? NameIn(Finding finding) =>
+        finding.Code.Split('.')[0] is "volumes" or "continuous"
+        || finding.Code is Codes.Proof.DatabaseDamaged or Codes.Proof.DatabaseUnchecked
+            ? NameIn(finding.Subject)
+            : null;
+}
+
+/// <param name="Name"><c>NAMESPACE/CLAIM</c>.</param>
+/// <param name="Moment">The backup has all that was written before it; null if no backup can be restored.</param>
+/// <param name="Copy">How it was copied, or why it was not.</param>
+public sealed record StoredClaim(string Name, long Bytes, long Files, DateTimeOffset? Moment, string Copy)
+{
+    /// <summary>It is not meant to have a backup.</summary>
+    public bool IsLeftOut { get; init; }
+}
+
+/// <summary>A backup from which one application can be restored.</summary>
+/// <param name="Time">Without a point, the value for <c>--at</c>.</param>
+/// <param name="Kind">The state of the point, or why the application was backed up by itself.</param>
+/// <param name="Problem">Null if all its claims were copied, and nothing is known to be wrong with them.</param>
+public sealed record ApplicationBackup(
+    DateTimeOffset Time,
+    RecoveryPointId? Point,
+    string Kind,
+    long Bytes,
+    string? Problem
+);

@@ -1,0 +1,26 @@
+using Dr.Infrastructure.Wording;
+using Dr.Sources.Volumes.Format;
+
+namespace Dr.Sources.Volumes.Browsing;
+
+/// <summary>Why a snapshot may differ from its volume at the time of the point. Pure.</summary>
+internal static class SnapshotDoubts
+{
+    public static IEnumerable<string> Of(VolumeSnapshot snapshot)
+    {
+        if (snapshot.IsStale || snapshot.IsPending)
+        {
+            yield return $"{snapshot.Name} was not copied for this point; its files are from {HumanText.Time(snapshot.CapturedAt)}";
+        }
+
+        if (snapshot.IsIncomplete)
+        {
+            yield return $"the backup could not read all files of {snapshot.Name}";
+        }
+
+        if (snapshot.Inconsistency is { } inconsistency)
+        {
+            yield return $"{snapshot.Name} is not of one moment: {inconsistency}";
+        }
+    }
+}

@@ -1,0 +1,82 @@
+using System.Text.Json.Nodes;
+using Dr.Testing.Servers;
+
+namespace Dr.Sources.Volumes.Tests;
+
+public sealed class ApplicationStatusTests(SharedApiServer servers)
+{
+    [Fact]
+    public async Task A_row_follows_the_backups_of_its_namespace_and_its_commands_work()
+    {
+        using var fixture = await VolumeFixture.StartAsync(servers);
+        await fixture.AddAsync("data");
+        await fixture.AddOtherAsync("media");
+        await fixture.ShellAsync("sqlite3 'data/my app.db' 'CREATE TABLE note AS SELECT 1 AS id'");
+        var point = await fixture.BackUpAsync();
+        Assert.Equal("not proven yet", $"{(await DetailsAsync(3))["application"]!["problem"]}");
+        await fixture.RunAsync(0, "dr-service prove production");
+        await fixture.ShellAsync(
+            "sqlite3 'data/my app.db' 'UPDATE note SET id = 2'; ls -d $PWD/store/dr/*/*/*/*/*/snapshots/* >before"
+        );
+        await fixture.RunAsync(0, $"dr-service backup production --namespace {fixture.Space}");
+
+        var details = await DetailsAsync(0);
+
+        Assert.Equal([$"{fixture.Other} protected", $"{fixture.Space} protected"], await RowsAsync(0));
+        Assert.True((double)details["application"]!["restoreSeconds"]! > 0);
+        Assert.Equal(
+            ["manual ", $"proven {point}"],
+            details["timeline"]!["backups"]!.AsArray().Select(backup => $"{backup!["kind"]} {backup["point"]}")
+        );
+        var commands = details["commands"]!.AsArray().Select(command => $"{command!["commandLine"]}").ToList();
+        Assert.Equal(
+            "2\nmy app.db\nrandom",
+            await fixture.ShellWithDrAsync(
+                $"echo 'SELECT id FROM note' | {commands[^2]}; {commands[^1]}; tar -tf data.tar"
+            )
+        );
+
+        await fixture.ShellAsync($"ls -d {fixture.Stored}/snapshots/* | grep -vxFf before | xargs rm");
+        Assert.Equal([$"{fixture.Space} attention", $"{fixture.Other} protected"], await RowsAsync(3));
+
+        await fixture.ShellAsync($"rm -r {fixture.Stored}/data");
+        Assert.Equal("unprotected", $"{(await DetailsAsync(3))["application"]!["state"]}");
+        await fixture.RunAsync(2, "dr-restore status -n mistyped");
+
+        async Task<JsonNode> DetailsAsync(int exitCode) =>
+            (await fixture.RunAsync(exitCode, $"dr-restore status -n {fixture.Space} --json")).Json;
+
+        async Task<IEnumerable<string>> RowsAsync(int exitCode) =>
+            (await fixture.RunAsync(exitCode, "dr-restore status --json")).Json["clusters"]![0]!["applications"]!
+                .AsArray()
+                .Select(row => $"{row!["name"]} {row["state"]}");
+    }
+
+    [Fact]
+    public async Task A_directory_is_a_tar_stream_with_its_owner_and_an_outdated_one_is_reported()
+    {
+        using var fixture = await VolumeFixture.StartAsync(servers);
+        await fixture.AddAsync("data");
+        await fixture.ShellAsync(
+            "mkdir -p 'data/a/up [1]/empty' out; cd data/a/up*; echo text >ü; ln -s ü link; chown -hR 1234:2345 .; chmod 2750 ."
+        );
+        await fixture.BackUpAsync();
+
+        await fixture.ShellWithDrAsync($"dr-restore get latest 'volumes:{fixture.Space}/data/a/up [1]/' | tar -xC out");
+
+        const string List = "find . -printf '%p %y %U:%G %m %l\\n' | sort; cat ü";
+        Assert.Equal(
+            await fixture.ShellAsync($"cd data/a/up*; {List}"),
+            await fixture.ShellAsync($"cd out/a/up*; {List}")
+        );
+        await fixture.RunAsync(2, $"dr-restore get latest volumes:{fixture.Space}/data/a --json");
+        Assert.Contains(
+            "volumes were not fetched",
+            $"{await fixture.RunAsync(0, "dr-restore fetch latest --to point")}",
+            StringComparison.Ordinal
+        );
+        await fixture.ShellAsync("rm -r data/*");
+        await fixture.RunAsync(3, "dr-service backup production");
+        await fixture.RunAsync(3, $"dr-restore get latest volumes:{fixture.Space}/data/a");
+    }
+}
