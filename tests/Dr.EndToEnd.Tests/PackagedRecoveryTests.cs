@@ -22,13 +22,15 @@ public sealed class PackagedRecoveryTests : IAsyncDisposable
         using var driver = _site.StartDriver();
         var release = new LabRelease(_site);
         await release.InstallAsync();
+        await release.InPodAsync(
+            "psql -c 'CREATE TABLE orders AS SELECT 4711 AS id'; mkdir /data/uploads; echo paid >/data/uploads/invoice"
+        );
         await _site.LabAsync("ssh", "1", $"head -c {UnchangedSize} /dev/urandom >/srv/data/unchanged");
         var volume = await _site.VolumeAsync(1);
         var machine = new PackagedMachine(_site, 7);
         var readme = await ProtectAsync(machine);
 
-        await release.AssertUpgradesAsync(50);
-        await TakePictureAsync();
+        await RollBackAndLookAsync(machine.Reader, readme, release);
         await release.UninstallAsync();
         machine.Reader.Examples["--before-deletion"] = "--before-deletion --kit /etc/dr/rescue-kit.tar";
         await readme.RunUntilAsync("dr-restore inventory");
@@ -84,8 +86,11 @@ public sealed class PackagedRecoveryTests : IAsyncDisposable
         reader.Examples["10.0.0.11"] = "10.78.0.11";
         var readme = reader.Open("README");
         Assert.Contains("PostgreSQL 15", await readme.RunNextAsync(), StringComparison.Ordinal);
+        // Each block has a shell of its own.
+        await reader.RunAsync("install -D -m 600 admin.conf .kube/config");
+
         // If the first copy of the database takes over a minute, a point without it is proven first.
-        await _site.EventuallyAsync("ssh", "7", "dr-restore status --json | grep lastPassed");
+        await _site.EventuallyAsync("ssh", "7", "dr-restore status | grep '^shop .*PostgreSQL.* protected'");
         var status = JsonNode.Parse(await _site.EventuallyAsync("ssh", "7", "dr-restore status --json"))!["clusters"]![
             0
         ]!;
@@ -115,6 +120,30 @@ public sealed class PackagedRecoveryTests : IAsyncDisposable
         return readme;
     }
 
+    private async Task RollBackAndLookAsync(GuideReader reader, Guide readme, LabRelease release)
+    {
+        var moment = (await readme.RunNextAsync()).Split(" --at ")[1].Split(' ')[0];
+        await TakePictureAsync();
+        await release.AssertUpgradesAsync(50);
+        await release.InPodAsync("psql -c 'DROP TABLE orders'; rm -rf /data/uploads");
+        reader.Examples["2026-12-24T14:30:05.120Z"] = $"{moment} --kit /etc/dr/rescue-kit.tar";
+        await readme.RunNextAsync();
+        Assert.Equal(
+            "100\n4711\npaid",
+            await release.InPodAsync("psql -XAtc 'SHOW max_connections; TABLE orders' && cat /data/uploads/invoice")
+        );
+
+        await _site.EventuallyAsync("ssh", "7", "dr-restore ls latest volumes:shop/data/uploads --at now");
+        reader.Examples["dr-restore sql"] = "echo 'TABLE orders' | dr-restore sql";
+        Assert.Contains(" 4711", await readme.RunNextAsync(), StringComparison.Ordinal);
+        Assert.Equal("4711\npaid", await reader.RunAsync("grep -x 4711 orders.sql; cat uploads/invoice"));
+        Assert.DoesNotContain(
+            "reception only permitted",
+            await reader.RunAsync("journalctl -u dr-service"),
+            StringComparison.Ordinal
+        );
+    }
+
     /// <summary>With <c>DR_PAGE_PICTURE=1</c>, regenerates the screenshot in the README.</summary>
     private Task TakePictureAsync() =>
         Environment.GetEnvironmentVariable("DR_PAGE_PICTURE") != "1"
@@ -127,8 +156,8 @@ public sealed class PackagedRecoveryTests : IAsyncDisposable
                 ssh -f -L 8420:127.0.0.1:8420 10.78.0.17 sleep 30 >/dev/null 2>&1
                 chromium --headless --no-sandbox --hide-scrollbars --user-data-dir={_site.File(
                     "browser"
-                )} --window-size=1200,825 \
-                  --screenshot={Lab.Root}/docs/images/cluster.png http://127.0.0.1:8420/clusters/production
+                )} --window-size=1200,1130 \
+                  --screenshot={Lab.Root}/docs/images/application.png http://127.0.0.1:8420/clusters/production/applications/shop
                 """
             );
 

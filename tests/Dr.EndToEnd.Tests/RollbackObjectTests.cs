@@ -155,17 +155,12 @@ public sealed class RollbackObjectTests : RollbackCluster
         await UpgradeAsync(Workload("Deployment", "web", "first"));
         await UpgradeAsync(Workload("Deployment", "web", "good"));
         await Objects.AwaitStoredAsync(Cancellation);
-        Stage.Environment["WHAT"] = "namespace/shop";
+        Stage.Environment["NAMESPACE"] = "shop";
         Stage.Environment["MOMENT"] = RestoreMoment.Text(TimeProvider.System.GetUtcNow());
         await UpgradeAsync(Workload("Deployment", "web", "bad"), Workload("Deployment", "added", "bad"));
         await Objects.AwaitStoredAsync(Cancellation);
 
-        await PageRun.FollowPartAsync(
-            "undo-a-change",
-            "Roll back an application",
-            new Workstation(Stage),
-            Cancellation
-        );
+        await PageRun.FollowAsync("bad-upgrade", new Workstation(Stage), Cancellation);
 
         await AssertImagesAsync("good");
         Assert.Equal("superseded deployed", await FieldAsync("secrets -l owner=helm", "..labels.status"));

@@ -97,13 +97,7 @@ public sealed class RunbookUndoTests
             )
         );
 
-        await PageRun.FollowAsync(
-            "undo-a-change",
-            workstation,
-            Cancellation,
-            "Restore single items",
-            "Roll back an application"
-        );
+        await PageRun.FollowAsync("undo-a-change", workstation, Cancellation, "Restore single items");
 
         var before = written.Count(write => write.Started < moment);
         var rows = (await database.RowsAsync("SELECT id FROM journal ORDER BY id", schema, Cancellation))

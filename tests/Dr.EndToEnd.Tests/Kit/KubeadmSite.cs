@@ -107,6 +107,25 @@ internal sealed class KubeadmSite : IAsyncDisposable
         return service;
     }
 
+    /// <summary>Waits until the stored log of a database continues a backup, and reaches the present.</summary>
+    public Task AwaitCoveredAsync(string database)
+    {
+        var now = TimeProvider.System.GetUtcNow();
+        return Waiting.UntilAsync(
+            $"{database} is followed",
+            Waiting.WaitTimeout,
+            async _ =>
+            {
+                await Task.Delay(TimeSpan.FromSeconds(3), TimeProvider.System, Cancellation);
+                var windows = (await RunAsync("dr-restore list --json")).Json["covered"]!.AsArray();
+                return windows.Any(window =>
+                    $"{window!["source"]}" == database && (DateTimeOffset)window["until"]! > now
+                );
+            },
+            Cancellation
+        );
+    }
+
     /// <param name="manifest">A file beside the lab's script.</param>
     public Task ApplyAsync(string manifest) =>
         LabAsync(

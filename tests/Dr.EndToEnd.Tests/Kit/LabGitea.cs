@@ -70,23 +70,7 @@ internal sealed class LabGitea(KubeadmSite site)
         site.KubectlAsync("-n", Name, "exec", Database, "-c", "postgres", "--", "psql", "-U", Name, "-Atc", sql);
 
     /// <summary>Waits until the stored log of its database continues a backup, and reaches the present.</summary>
-    public Task AwaitFollowedAsync()
-    {
-        var now = TimeProvider.System.GetUtcNow();
-        return Waiting.UntilAsync(
-            "its database is followed",
-            Waiting.WaitTimeout,
-            async _ =>
-            {
-                await Task.Delay(TimeSpan.FromSeconds(3), TimeProvider.System, Cancellation);
-                var windows = (await site.RunAsync("dr-restore list --json")).Json["covered"]!.AsArray();
-                return windows.Any(window =>
-                    $"{window!["source"]}" == "gitea/postgres:/pgdata" && (DateTimeOffset)window["until"]! > now
-                );
-            },
-            Cancellation
-        );
-    }
+    public Task AwaitFollowedAsync() => site.AwaitCoveredAsync("gitea/postgres:/pgdata");
 
     /// <summary>Scales both workloads to zero, and waits until their pods are gone.</summary>
     public async Task StopAsync()

@@ -55,6 +55,8 @@ internal sealed partial class GuideReader(Func<RunbookStep, Task<(int Code, stri
     public Task WriteAsync(string path, string text) =>
         RunAsync($"(umask 077; cat >{path}) <<'END-OF-FILE'\n{text}\nEND-OF-FILE");
 
-    [GeneratedRegex(@"\b(dr-restore (run|restore|replace|drill)|dr-service init (--discover|--kit \S+))\b(?!.*--yes)")]
+    [GeneratedRegex(
+        @"\b(dr-restore (run|restore|rollback|replace|drill)|dr-service init (--discover|--kit \S+))\b(?!.*--yes)"
+    )]
     private static partial Regex Asking();
 }
