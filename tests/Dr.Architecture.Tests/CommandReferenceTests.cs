@@ -36,23 +36,32 @@ public sealed class CommandReferenceTests
             $"## {name}",
             root.Description ?? "",
             Table("common option", Inputs(root)),
-            .. root.Subcommands.Where(command => !command.Hidden).SelectMany(command => Command(name, command)),
+            .. root.Subcommands.Where(command => !command.Hidden).SelectMany(command => Command(name, root, command)),
         ];
 
-    private static IEnumerable<string> Command(string program, Command command)
+    private static IEnumerable<string> Command(string program, RootCommand root, Command command)
     {
         yield return $"### {program} {command.Name}";
         yield return command.Description ?? "";
-        if (Inputs(command).Any())
+
+        // An option that several commands share is described once.
+        var byFirstUse = Inputs(command)
+            .ToLookup(input => root.Subcommands.First(other => Inputs(other).Contains(input)));
+        if (byFirstUse.Contains(command))
         {
-            yield return Table("argument or option", Inputs(command));
+            yield return Table("argument or option", byFirstUse[command]);
+        }
+
+        foreach (var same in byFirstUse.Where(same => same.Key != command))
+        {
+            yield return $"As for [{same.Key.Name}](#{program}-{same.Key.Name}): {string.Join(", ", same.Select(input => input.Name))}.";
         }
 
         var examples = ((DrCommand)command).Examples.Select(example => $"# {example.Purpose}\n{example.CommandLine}\n");
         yield return $"```\n{string.Concat(examples)}```";
     }
 
-    private static IEnumerable<(string, string?)> Inputs(Command command) =>
+    private static IEnumerable<(string Name, string? Meaning)> Inputs(Command command) =>
         [
             .. command.Arguments.Select(argument => ($"`{argument.HelpName ?? argument.Name}`", argument.Description)),
             .. command

@@ -164,6 +164,11 @@ public sealed class RollbackObjectTests : RollbackCluster
 
         await AssertImagesAsync("good");
         Assert.Equal("superseded deployed", await FieldAsync("secrets -l owner=helm", "..labels.status"));
+
+        // What the rollback has deleted is not missing after a later undo.
+        await KubectlAsync("-n shop delete cm/settings");
+        await Objects.AwaitStoredAsync(Cancellation);
+        (await RunAsync("restore namespace/shop --before-deletion --yes")).AssertExitCode(0);
     }
 
     [Fact]

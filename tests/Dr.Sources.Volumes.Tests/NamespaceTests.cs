@@ -35,6 +35,23 @@ public sealed class NamespaceTests(SharedApiServer servers)
     }
 
     [Fact, Slow]
+    public async Task A_named_point_with_the_newest_state_reports_the_newer_files_of_a_claim_that_was_created_again()
+    {
+        using var fixture = await VolumeFixture.StartAsync(servers);
+        await fixture.AddAsync("data");
+        await fixture.ShellAsync("echo night >data/text");
+        var point = await fixture.BackUpAsync();
+        await fixture.DeleteAsync("pvc/data");
+        await fixture.DeleteAsync($"pv/{fixture.Space}-data");
+        await fixture.AddAsync("data");
+        await fixture.ShellAsync("echo noon >data/text");
+        await CaptureAsync(fixture);
+
+        Assert.Equal("night", await RestoreAsync(fixture, 3, $"{point} --at now"));
+        Assert.Equal("noon", await RestoreAsync(fixture, 0, "latest --at now"));
+    }
+
+    [Fact, Slow]
     public async Task A_capture_keeps_the_point_that_it_is_restored_with_and_a_changed_one_is_not_used()
     {
         using var fixture = await VolumeFixture.StartAsync(servers);

@@ -74,6 +74,7 @@ public sealed class CaptureChoice(ConfiguredPoints points, IReadOnlyList<ISource
                 {
                     Shortfall = $"the newer point {unreadable.Subject} cannot be used",
                     ExactItems = new HashSet<string>(),
+                    Items = null,
                 };
             }
 

@@ -36,15 +36,28 @@ public sealed class ApplicationReader(
         var applications =
             usable == newest
                 ? await catalog.ListNewestAsync(newest.Point, cancellationToken)
-                : ListIn(usable).UnionBy(ListIn(newest).Select(WithoutBackup), application => application.Name);
+                : ListIn(usable)
+                    .UnionBy(ListIn(newest).Select(WithoutBackup), application => application.Name)
+                    .ToList();
 
         var proven = points.Find(entry => entry.State == PointState.Proven);
         var provenAt = proven
             ?.Proofs.Where(proof => proof is { Level: ProofLevel.Proven, Passed: true })
             .Max(proof => (DateTimeOffset?)proof.At);
         var provenClaims = ListIn(proven).SelectMany(StoredClaimsOf).ToHashSet();
+        var oldest = applications
+            .SelectMany(application => application.Claims)
+            .Where(claim => !claim.IsLeftOut)
+            .Select(claim => claim.Moment)
+            .Order()
+            .FirstOrDefault();
+        var isNewer = oldest > reach.Moment && applications.All(application => application.IsAfterPoint);
         return seen with
         {
+            Sources =
+            [
+                .. seen.Sources.Select(source => isNewer && source == reach ? source with { Moment = oldest } : source),
+            ],
             Applications =
             [
                 .. applications.Select(application =>

@@ -2,8 +2,6 @@ using System.CommandLine;
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Wording;
-using Spectre.Console;
 
 namespace Dr.Application.Status;
 

@@ -37,7 +37,7 @@ public sealed record SourceIdentity(string Source, string Field, string Kind, st
                 Code,
                 cluster.ToString(),
                 $"the newest point, {newest.Id}, is from another {Kind} ({there}, backed up from {newest.Manifest.CreatedBy.Host}) than the one that answers here ({here})",
-                $"if the cluster was restored since, run `dr-service backup {cluster}`; otherwise two clusters share a name, so rename one of them"
+                $"if the cluster was restored since, this ends with the next backup, by the service or by `dr-service backup {cluster}`; otherwise two clusters share a name, so rename one of them"
             );
         }
     }

@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text.Json;
 using Dr.Errors;
 using Dr.Json;
 using Dr.Stores;

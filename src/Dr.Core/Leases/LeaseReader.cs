@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json;
-using Dr.Errors;
 using Dr.Json;
 using Dr.Stores;
 

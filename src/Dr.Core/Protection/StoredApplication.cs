@@ -40,7 +40,7 @@ public sealed record StoredClaim(string Name, long Bytes, long Files, DateTimeOf
 }
 
 /// <summary>A backup from which one application can be restored.</summary>
-/// <param name="Time">Without a point, the value for <c>--at</c>.</param>
+/// <param name="Time">Of its oldest files in a point. Without a point, the value for <c>--at</c>.</param>
 /// <param name="Kind">The state of the point, or why the application was backed up by itself.</param>
 /// <param name="Problem">Null if all its claims were copied, and nothing is known to be wrong with them.</param>
 public sealed record ApplicationBackup(

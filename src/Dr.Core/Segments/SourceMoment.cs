@@ -15,9 +15,12 @@ public sealed record SourceMoment(DateTimeOffset Reached, string? Shortfall)
     /// <summary>If each item has a moment of its own: the items to which the shortfall does not apply. Otherwise null.</summary>
     public IReadOnlySet<string>? ExactItems { get; init; }
 
-    /// <summary>The shortfall of one item, or of a path in it.</summary>
-    public string? ShortfallOf(string name) =>
-        ExactItems?.Any(item => $"{name}/".StartsWith($"{item}/", StringComparison.Ordinal)) == true ? null : Shortfall;
+    /// <summary>By item: its own moment. Null if all have this one.</summary>
+    public IReadOnlyDictionary<string, SourceMoment>? Items { get; init; }
+
+    /// <summary>That of the item with this name, or with this path in it; otherwise this one.</summary>
+    public SourceMoment Of(string name) =>
+        Items?.FirstOrDefault(item => $"{name}/".StartsWith($"{item.Key}/", StringComparison.Ordinal)).Value ?? this;
 
     /// <summary>For the data of the point itself. If its moment is unknown, the point's start is the latest that it can be.</summary>
     public static SourceMoment ForPoint(string source, RecoveryPoint point) =>

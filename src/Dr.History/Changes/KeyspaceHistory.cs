@@ -186,11 +186,14 @@ internal sealed class KeyspaceHistory(
                 IsNamed = _selection.Names(name),
                 Origin = ChangeOrigin.Of(name, value, bytes),
                 IsUndecoded = isUndecoded,
-                IsRoutine = name.Type.Kind is "Lease" or "Event" && !_selection.Names(name),
+                IsRoutine = (name.Type.Kind is "Lease" or "Event" || IsHelper(name)) && !_selection.Names(name),
                 Bytes = keepsValues && ObjectText.MayBeShown(name.Type) ? bytes.ToArray() : null,
             }
             : null;
     }
+
+    private static bool IsHelper(ObjectName name) =>
+        name.Type.Kind == "Pod" && name.Name.StartsWith(HeldClaims.HelperPrefix, StringComparison.Ordinal);
 
     /// <param name="Object">Null for any other key.</param>
     private sealed record Item(string Key, string Name, ObjectName? Object, StoredValue Value)

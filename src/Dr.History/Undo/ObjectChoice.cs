@@ -188,7 +188,7 @@ internal sealed class ObjectChoice(Timeline timeline, bool isCopy = false)
         // An earlier undo has left out finished pods and the like on purpose.
         var isLeftOut = removal.Keeper != Keeper.User && root.Return?.Facts!.IsRestored == true;
         // A user who names a state has chosen to leave the deletions before it, unless they are of the same incident.
-        return root.Keeper == Keeper.User
+        return root is { Keeper: Keeper.User, IsOfRollback: false }
             && !isLeftOut
             && (time is null || (!root.IsCompared && time - root.Time <= MistakeSearch.Recent));
     }

@@ -59,6 +59,7 @@ internal sealed class ObjectState(ObjectName name, string key, StateFacts? facts
 internal sealed record StateFacts(UInt128 Fingerprint, Keeper Keeper, IReadOnlyList<int> Items)
 {
     private static readonly byte[] s_manager = Encoding.UTF8.GetBytes(ApiWrite.FieldManager);
+    private static readonly byte[] s_stopMark = Encoding.UTF8.GetBytes(StopMark.Annotation);
 
     public string? Uid { get; init; }
 
@@ -79,6 +80,9 @@ internal sealed record StateFacts(UInt128 Fingerprint, Keeper Keeper, IReadOnlyL
 
     /// <summary>A restore has just written it.</summary>
     public bool IsRestored { get; init; }
+
+    /// <summary>A rollback has stopped it.</summary>
+    public bool IsStopped { get; init; }
 
     public static StateFacts Of(
         ObjectName name,
@@ -109,6 +113,7 @@ internal sealed record StateFacts(UInt128 Fingerprint, Keeper Keeper, IReadOnlyL
             Record = HelmRecord.Of(outline),
             Appliers = keeper == Keeper.User && value.Object is not null ? Applier.In(bytes) : [],
             Release = HelmRecord.Of(outline)?.Release ?? HelmRecord.ReleaseOf(outline),
+            IsStopped = bytes.IndexOf(s_stopMark) >= 0,
             IsRestored = bytes.IndexOf(s_manager) >= 0,
         };
     }

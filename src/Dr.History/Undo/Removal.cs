@@ -43,6 +43,9 @@ internal sealed class Removal(ObjectState born, ObjectState last, ObjectState st
     /// <summary>The first state of the record of that revision.</summary>
     public ObjectState? Deployment { get; set; }
 
+    /// <summary>It happened while a rollback by Dr had stopped its application, and that rollback has started it again.</summary>
+    public bool IsOfRollback { get; set; }
+
     /// <summary>It is the mark with which <c>helm uninstall</c> begins.</summary>
     public bool IsUninstall => start.Facts?.Record is { IsRemoval: true };
 

@@ -43,6 +43,7 @@ internal sealed class Timeline
 
         Removals = [.. _byKey.Values.SelectMany(Follow).OrderBy(removal => removal.Order)];
         FindCauses();
+        FindRollbacks();
     }
 
     /// <summary>Oldest first. One of order 0 began before the timeline.</summary>
@@ -159,6 +160,27 @@ internal sealed class Timeline
                 removal.Deployment = records[facts.Release]
                     .Where(record => Before(record.Key, removal.Order)?.Facts!.Record is { IsDeploying: true })
                     .LastOrDefault(record => record.Order < removal.Order);
+            }
+        }
+    }
+
+    private void FindRollbacks()
+    {
+        foreach (
+            var started in _changes.Where(state =>
+                state is { Facts: { IsStopped: false, IsRestored: true }, Previous.Facts.IsStopped: true }
+            )
+        )
+        {
+            var during = Removals.Where(removal =>
+                !removal.IsCompared
+                && removal.Order > started.Previous!.Order
+                && removal.Order < started.Order
+                && (removal.Facts.Release?.Split('/')[0] ?? removal.Last.Space) == started.Space
+            );
+            foreach (var removal in during)
+            {
+                removal.IsOfRollback = true;
             }
         }
     }

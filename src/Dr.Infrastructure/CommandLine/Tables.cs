@@ -56,6 +56,12 @@ public static class Tables
         }
 
         console.Heading("Findings");
+        console.FindingLines(findings);
+    }
+
+    /// <summary>The same without a heading.</summary>
+    public static void FindingLines(this IAnsiConsole console, IEnumerable<Finding> findings)
+    {
         var distinct = findings
             .OrderByDescending(finding => finding.Severity)
             .DistinctBy(finding => (finding.Code, finding.Subject, finding.Message));

@@ -25,6 +25,9 @@ public static class HeldClaims
     /// <summary>On a held claim: the volume that was provisioned for it.</summary>
     public const string OwnVolume = "dr-restore/volume";
 
+    /// <summary>Begins the names of a restore's helper pods and temporary claims.</summary>
+    public const string HelperPrefix = "dr-fill-";
+
     public const string BindCompleted = "pv.kubernetes.io/bind-completed";
     public const string SelectedNode = "volume.kubernetes.io/selected-node";
 

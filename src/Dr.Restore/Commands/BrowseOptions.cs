@@ -5,6 +5,7 @@ using Dr.History.Browsing;
 using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;
+using Dr.Segments;
 
 namespace Dr.Restore.Commands;
 
@@ -142,7 +143,19 @@ internal sealed class BrowseOptions
             sandbox,
             cancellationToken
         );
-        MomentOptions.ReportMoments(invocation, source, parts);
+        if (
+            path is not null
+            && source.Request.Moments.GetValueOrDefault(path.Part) is { } whole
+            && whole.Of(path.Name) != whole
+        )
+        {
+            invocation.Note($"moment of {path}: {RestoreMoment.Text(whole.Of(path.Name).Reached)}");
+        }
+        else
+        {
+            MomentOptions.ReportMoments(invocation, source, parts);
+        }
+
         if (path is null && !hasServer && source.At is not null && source.Holds.Contains(RestoreParts.MySql))
         {
             invocation.Warn($"the tables are those of point {source.Point.Id}, not of the moment");

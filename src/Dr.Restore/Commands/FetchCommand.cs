@@ -74,7 +74,7 @@ internal sealed class FetchCommand : DrCommand
         if (source.Point.FilesSize > 0)
         {
             invocation.Note(
-                $"The files on volumes were not fetched. `dr-restore get {source.Point.Id} volumes:NAMESPACE/CLAIM >FILE.tar` writes one volume."
+                $"The files on volumes were not fetched. `dr-restore get {source.Point.Id} volumes:NAMESPACE/CLAIM` writes one as a tar stream."
             );
         }
 

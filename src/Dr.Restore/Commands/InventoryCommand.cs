@@ -112,8 +112,10 @@ internal sealed class InventoryCommand : DrCommand
         EditorSchema.Inventory.WriteBeside(file, typeof(InventoryCommand).Assembly);
         var written = new Written(file, chosen.Point.Id, generated.Endpoint, generated.Machines, generated.Notes);
         // A point that is named by its id is usually wanted without the changes that followed it.
-        var moment = text is PointSelector.Latest or PointSelector.LatestProven ? " --at now" : "";
-        invocation.Write(written, console => Show(console, written, isEtcdAlone ? "etcd" : "worker", moment));
+        var state = text is PointSelector.Latest or PointSelector.LatestProven
+            ? $"{text} --at now"
+            : $"{written.Point}";
+        invocation.Write(written, console => Show(console, written, isEtcdAlone ? "etcd" : "worker", state));
         return null;
     }
 
@@ -130,7 +132,7 @@ internal sealed class InventoryCommand : DrCommand
                 ],
         };
 
-    private static void Show(IAnsiConsole console, Written written, string otherRole, string moment)
+    private static void Show(IAnsiConsole console, Written written, string otherRole, string state)
     {
         var table = Tables.Create("NODE", "ADDRESS", "ROLE", "REPLACES");
         foreach (var machine in written.Machines)
@@ -154,7 +156,7 @@ internal sealed class InventoryCommand : DrCommand
         }
 
         console.WriteLine($"Wrote {written.File}. Next:");
-        console.WriteLine($"  dr-restore run {written.Point} --inventory {written.File}{moment}");
+        console.WriteLine($"  dr-restore run {state} --inventory {written.File}");
     }
 
     private sealed record Written(

@@ -61,7 +61,8 @@ internal sealed class MomentOptions
     )
     {
         var older = source
-            .Request.Moments.Where(part => part.Value.ShortfallOf(item) is not null && parts.Contains(part.Key))
+            .Request.Moments.Select(part => (part.Key, Value: part.Value.Of(item)))
+            .Where(part => part.Value.Shortfall is not null && parts.Contains(part.Key))
             .ToList();
         foreach (var (part, moment) in older)
         {

@@ -20,7 +20,13 @@ internal static class RestoreText
         }
 
         console.Write(steps);
-        ItemsText.Write(console, report.Rows, "reached");
+
+        // The reasons and the warnings that count are printed once, in the list at the end.
+        ItemsText.Write(
+            console,
+            [.. report.Rows.Select(row => row.State == ItemState.Reached ? row : row with { Reason = null })],
+            "reached"
+        );
         console.WriteLine();
         console.Facts([
             ("cluster", $"{report.Cluster}"),
@@ -36,7 +42,7 @@ internal static class RestoreText
                 .SelectMany(section => section.Lines),
             ("outcome", report.Headline),
         ]);
-        console.Findings(report.Findings);
+        console.Findings([.. report.Findings.Except(report.Problems)]);
         if (report.MustBeRestarted.Count > 0)
         {
             console.Heading("Restart these: they hold revisions of the old cluster");
@@ -49,10 +55,7 @@ internal static class RestoreText
         if (report.Outcome is { } code)
         {
             console.Heading($"Lost, not checked or left to do (exit code {(int)code})");
-            foreach (var line in Remaining(report))
-            {
-                console.WriteLine($"  {line}");
-            }
+            WriteRemaining(console, report);
         }
 
         if (report.Undo is { } command)
@@ -64,36 +67,26 @@ internal static class RestoreText
         }
     }
 
-    // One line each, so that the end of a log has the whole list. Further lines of a message are under the findings.
-    private static IEnumerable<string> Remaining(RestoreReport report)
+    private static void WriteRemaining(IAnsiConsole console, RestoreReport report)
     {
-        var missed = report.Rows.Where(row => row.State != ItemState.Reached).ToList();
-        var problems = report.Problems.OrderByDescending(finding => finding.Severity).ToList();
+        var problems = report.Problems;
         if (report.Rows.Count == 0)
         {
-            yield return "nothing was restored";
+            console.WriteLine("  nothing was restored");
         }
 
-        foreach (var row in missed)
+        foreach (var row in report.Rows.Where(row => row.State != ItemState.Reached))
         {
-            var cause = problems.Find(finding => finding.Message == row.Reason && finding.Subject == row.Name);
-            problems.RemoveAll(finding => finding == cause);
-            yield return Line(ItemsText.Describe(row, ""), cause?.Hint ?? "");
+            var hasFinding = problems.Any(finding => finding.Message == row.Reason && finding.Subject == row.Name);
+            console.WriteLine($"  {ItemsText.Describe(hasFinding ? row with { Reason = null } : row, "")}");
         }
 
-        foreach (var finding in problems)
-        {
-            yield return Line($"{finding.Code} {finding.Subject}: {finding.Message}", finding.Hint);
-        }
-
+        console.FindingLines(problems);
         if (report.MustBeRestarted.Count > 0)
         {
-            yield return $"restart {string.Join(", ", report.MustBeRestarted)}";
+            console.WriteLine($"  restart {string.Join(", ", report.MustBeRestarted)}");
         }
     }
-
-    private static string Line(string problem, string hint) =>
-        problem.Split('\n')[0] + (hint.Length > 0 ? $"; hint: {hint}" : "");
 
     private static string Took(RestoreReport report)
     {

@@ -20,10 +20,16 @@ internal static class ApplicationTable
         }
 
         var rows = applications.Take(all ? applications.Count : Few).Select(application => Row(cluster, application));
+
+        // Every application is one click away, and the browser's search finds its name.
+        var others = applications
+            .Skip(Few)
+            .OrderBy(application => application.Name, StringComparer.Ordinal)
+            .Select(application => (Html)$"<li>{Link(cluster, application)}</li>");
         var more =
             all || applications.Count <= Few
                 ? Html.None
-                : $"""<p><a href="/clusters/{cluster.Name}?all=true#applications">All {applications.Count} applications</a></p>""";
+                : $"""<p><a href="/clusters/{cluster.Name}?all=true#applications">Rows for all {applications.Count}</a>, or the others by name:</p><ul class="names">{others}</ul>""";
         return $"""
             <section id="applications"><h2>Applications</h2><p class="small">{Tally(cluster)}</p>
             <div class="wide" tabindex="0" role="region" aria-label="Applications"><table class="applications">

@@ -8,7 +8,6 @@ using Dr.Protection;
 using Dr.Segments;
 using Dr.Service.Copying;
 using Dr.Service.Following;
-using Dr.Service.Pages;
 using Dr.Service.Watching;
 using Dr.Service.Work;
 

@@ -76,9 +76,9 @@ internal sealed partial class ReconfigureAction(KubeadmSession session) : IStepA
                 Codes.Kubeadm.NewAddresses,
                 "dr.yaml",
                 $"the cluster has control planes at new addresses: {string.Join(", ", added)}",
-                "update etcd.endpoints and kubeadm.controlPlanes in dr.yaml"
+                "run `dr-service init --kit FILE --kubeconfig FILE`, with --service for the packaged service; or update etcd.endpoints and kubeadm.controlPlanes in dr.yaml"
                     + (session.Configuration.ChangesEndpoint ? ", and the server in the kubeconfig for objects" : "")
-                    + "; then run `dr-service check`"
+                    + ", and run `dr-service check`"
             );
         }
     }

@@ -9,7 +9,7 @@ namespace Dr.Sources.Kubernetes.Model;
 /// The annotation of a workload that a rollback has stopped. It has the former values, so a state that was stored meanwhile is restored
 /// as running. Pure.
 /// </summary>
-internal static class StopMark
+public static class StopMark
 {
     public const string Annotation = "rollback.dr-restore/stopped";
 

@@ -112,9 +112,8 @@ internal sealed class ApplicationCatalog(
                 ),
             };
             inPoints.Add(facts.Captures?.Ids.GetValueOrDefault(application));
-            backups.Add(
-                new(point.CompletedAt, point.Id, entry.State.Word(), snapshots.Sum(snapshot => snapshot.Bytes), problem)
-            );
+            var time = snapshots.Min(snapshot => MomentOf(snapshot, facts.Captures?.Since ?? point.StartedAt));
+            backups.Add(new(time, point.Id, entry.State.Word(), snapshots.Sum(snapshot => snapshot.Bytes), problem));
         }
 
         // A restore at a time starts from a point before it.
@@ -203,6 +202,11 @@ internal sealed class ApplicationCatalog(
     }
 
     /// <param name="startedAt">Of the backup, which has found that no pod has used its idle claims since their snapshots.</param>
+    private static DateTimeOffset MomentOf(VolumeSnapshot snapshot, DateTimeOffset startedAt) =>
+        snapshot is { IsStale: false, IsPending: false, IdleDigest: not null } && snapshot.CapturedAt < startedAt
+            ? startedAt
+            : snapshot.CapturedAt;
+
     private StoredApplication Compose(
         string name,
         List<VolumeSnapshot> snapshots,
@@ -213,13 +217,11 @@ internal sealed class ApplicationCatalog(
     {
         var stored =
             from snapshot in snapshots
-            let isIdle = snapshot is { IsStale: false, IsPending: false, IdleDigest: not null }
-                && snapshot.CapturedAt < startedAt
             select new StoredClaim(
                 snapshot.Name,
                 snapshot.Bytes,
                 snapshot.Files,
-                isIdle ? startedAt : snapshot.CapturedAt,
+                MomentOf(snapshot, startedAt),
                 snapshot.IsStale ? "its last backup has failed" : VolumeSnapshot.Describe(snapshot.Consistency)
             );
         var missing =

@@ -103,7 +103,7 @@ internal sealed class DatabaseChoice(EngineCatalog engines, PointRepositories re
             [var only] => only,
             [] => throw new DrException(
                 ErrorCode.Usage,
-                $"point {request.Source.Origin} has no PostgreSQL, MySQL, MariaDB or SQLite on a volume of '{request.Name}'",
+                $"point {request.Source.Origin} has no SQL database on a volume of '{request.Name}'",
                 Spelling.NearestNames(request.Name, known) is [_, ..] nearest
                     ? $"the nearest names are {Names(nearest)}"
                     : "`dr-restore status -n NAMESPACE` lists the databases of an application"
@@ -126,7 +126,7 @@ internal sealed class DatabaseChoice(EngineCatalog engines, PointRepositories re
             $"restoring a copy of {database.Name} as of {moment}: {database.Row.Database}, {HumanText.Size(database.Bytes ?? 0)}"
         );
         var requested = request.Source.Request.Moments.GetValueOrDefault(VolumesFacts.Source);
-        if ((log is null ? requested?.ShortfallOf(snapshot.Name) : log.Shortfall) is { } shortfall)
+        if ((log is null ? requested?.Of(snapshot.Name).Shortfall : log.Shortfall) is { } shortfall)
         {
             request.Warn($"{database.Name} is older than requested, as of {moment}: {shortfall}");
         }

@@ -21,6 +21,9 @@ internal sealed class LaterCaptures(CaptureQuery query)
     // By namespace with an unreadable capture: the volumes that a newer capture has.
     private readonly Dictionary<string, HashSet<string>> _newerThanUnreadable = [];
 
+    // The claims that a later capture has with another volume.
+    private readonly HashSet<string> _recreated = [];
+
     public async Task<AddedCaptures> AddAsync(CancellationToken cancellationToken)
     {
         foreach (var entries in await _log.ListAsync(null, cancellationToken))
@@ -83,6 +86,13 @@ internal sealed class LaterCaptures(CaptureQuery query)
             {
                 _taken[volume.Name] = (volume, capture);
             }
+
+            _recreated.UnionWith(
+                capture
+                    .Snapshots()
+                    .Where(other => !other.IsStale && !_taken.ContainsKey(other.Name))
+                    .Select(other => other.Name)
+            );
 
             // A claim that was deleted meanwhile has its newest files in an earlier capture.
             if (_facts.Snapshots.All(snapshot => NamespaceOf(snapshot) != space || _taken.ContainsKey(snapshot.Name)))
@@ -170,12 +180,17 @@ internal sealed class LaterCaptures(CaptureQuery query)
     {
         var newest = query.Newest is { } point ? VolumesFacts.Of(point.Manifest).Snapshots : [];
         var shortfalls = facts
-            .Snapshots.Select(snapshot => (snapshot.Name, Reason: ShortfallOf(snapshot, newest)))
+            .Snapshots.Select(snapshot =>
+                (snapshot.Name, Moment: snapshot.Moment ?? snapshot.CapturedAt, Reason: ShortfallOf(snapshot, newest))
+            )
             .ToList();
         var oldest = facts.Snapshots.Select(snapshot => snapshot.CapturedAt).DefaultIfEmpty(_point.StartedAt).Min();
         var reasons = shortfalls.Select(shortfall => shortfall.Reason).OfType<string>().Distinct().ToList();
         return new SourceMoment(oldest, reasons.Count == 0 ? null : string.Join("; ", reasons))
         {
+            Items = shortfalls
+                .DistinctBy(item => item.Name)
+                .ToDictionary(item => item.Name, item => new SourceMoment(item.Moment, item.Reason)),
             ExactItems = shortfalls
                 .Where(shortfall => shortfall.Reason is null)
                 .Select(shortfall => shortfall.Name)
@@ -191,6 +206,11 @@ internal sealed class LaterCaptures(CaptureQuery query)
         )
         {
             return $"a newer backup of {NamespaceOf(snapshot)} cannot be read or may be damaged";
+        }
+
+        if (_recreated.Contains(snapshot.Name))
+        {
+            return "its claim was created again; `latest` in place of the point has its newer files";
         }
 
         if (newest.Any(other => other.Name == snapshot.Name && other.CapturedAt > snapshot.CapturedAt))

@@ -1,7 +1,6 @@
 using System.Formats.Tar;
 using System.Text;
 using System.Text.Json.Nodes;
-using Dr.Infrastructure.FileSystem;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.Manifests;
@@ -122,8 +121,8 @@ internal sealed class VolumeBrowser(VolumeTools tools, RestoreSource.FromPoint s
         // Go's fs.FileMode has the special bits elsewhere.
         var mode = (long)directory["mode"]!;
         var special =
-            ((mode & (1 << 22)) == 0 ? 0 : UnixFileMode.SetGroup)
-            | ((mode & (1 << 20)) == 0 ? 0 : UnixFileMode.StickyBit);
+            ((mode & (1 << 22)) == 0 ? UnixFileMode.None : UnixFileMode.SetGroup)
+            | ((mode & (1 << 20)) == 0 ? UnixFileMode.None : UnixFileMode.StickyBit);
         using var header = new MemoryStream();
         using var tar = new TarWriter(header);
         tar.WriteEntry(

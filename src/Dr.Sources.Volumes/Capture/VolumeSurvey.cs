@@ -196,7 +196,7 @@ internal sealed class VolumeSurvey
         volume.Content.TextAt("spec", "claimRef", "namespace") == ClusterStorage.TemporarySpace
         && volume
             .Content.TextAt("spec", "claimRef", "name")!
-            .StartsWith(ClusterStorage.HelperPrefix, StringComparison.Ordinal);
+            .StartsWith(HeldClaims.HelperPrefix, StringComparison.Ordinal);
 
     private static Finding Unused(string key) =>
         new(

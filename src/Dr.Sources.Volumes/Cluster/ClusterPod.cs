@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Restores;
 using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Cluster;
@@ -24,7 +25,7 @@ public sealed record ClusterPod(
 
     /// <summary>Whether it is one of Dr's, which only mounts a claim.</summary>
     public bool IsHelper =>
-        Name.Contains($"/{ClusterStorage.HelperPrefix}", StringComparison.Ordinal)
+        Name.Contains($"/{HeldClaims.HelperPrefix}", StringComparison.Ordinal)
         || Name.Contains($"/{ClusterStorage.ReaderPrefix}", StringComparison.Ordinal);
 
     /// <summary>It has no node yet, or none of its containers runs and a controller would replace it.</summary>

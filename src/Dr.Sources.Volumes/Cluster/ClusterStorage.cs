@@ -11,9 +11,6 @@ public sealed record ClusterStorage(
     IReadOnlyList<ClusterPod> Pods
 )
 {
-    /// <summary>Begins the names of a restore's helper pods and temporary claims.</summary>
-    public const string HelperPrefix = "dr-fill-";
-
     /// <summary>Begins the names of the pods through which a backup reads a claim that no other pod mounts.</summary>
     public const string ReaderPrefix = "dr-read-";
 

@@ -1,4 +1,3 @@
-using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Confinement;
 
 namespace Dr.Sources.Volumes.Databases;

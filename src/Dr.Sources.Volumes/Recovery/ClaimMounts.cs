@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Capture;
@@ -11,7 +12,7 @@ namespace Dr.Sources.Volumes.Recovery;
 internal sealed class ClaimMounts(ApiClient api, StepContext context, TargetNodes nodes)
 {
     public static ObjectName NameOf(RunId run, string claim) =>
-        new(ApiTypes.Pods, claim.Split('/')[0], HelperPod.NameOf(ClusterStorage.HelperPrefix, $"{run} {claim}"));
+        new(ApiTypes.Pods, claim.Split('/')[0], HelperPod.NameOf(HeldClaims.HelperPrefix, $"{run} {claim}"));
 
     public static bool IsHelperOf(RunId run, ClusterPod pod) =>
         pod.Claims is [var claim] && pod.Name.Split('/')[1] == NameOf(run, claim).Name;

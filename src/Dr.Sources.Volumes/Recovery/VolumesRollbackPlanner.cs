@@ -170,7 +170,7 @@ internal sealed class VolumesRollbackPlanner(VolumeTools tools, RestoreSetup set
         // The helper pods of another restore do not stop with the application.
         var helpers = cluster
             .Pods.Where(pod =>
-                !pod.IsEnding && pod.Name.Contains($"/{ClusterStorage.HelperPrefix}", StringComparison.Ordinal)
+                !pod.IsEnding && pod.Name.Contains($"/{HeldClaims.HelperPrefix}", StringComparison.Ordinal)
             )
             .Where(pod => plan.Inventory.Rollback!.Undoes is not { } undone || !ClaimMounts.IsHelperOf(undone, pod));
         plan.ClaimsToStore().ForEach(claim => VolumesPlanner.RefuseUsed(claim, helpers));

@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 using Dr.Findings;
 using Dr.Infrastructure.Wording;
 using Dr.Manifests;
-using Dr.Service.Pages;
 using Dr.Service.Tests.Running;
 using Dr.Service.Tests.Telemetry;
 using Dr.Service.Work;

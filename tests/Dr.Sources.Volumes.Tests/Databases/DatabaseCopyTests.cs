@@ -1,4 +1,3 @@
-using Dr.Infrastructure.CommandLine;
 using Dr.Sources.Volumes.Engines.MySql;
 using Dr.Testing;
 using Dr.Testing.Servers;

@@ -1,4 +1,3 @@
-using Dr.Infrastructure.CommandLine;
 using Dr.Sources.Volumes.Databases;
 using MySqlConnector;
 

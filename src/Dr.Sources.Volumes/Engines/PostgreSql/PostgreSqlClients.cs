@@ -1,5 +1,4 @@
 using System.Text;
-using Dr.Infrastructure.CommandLine;
 using Dr.Sources.Volumes.Databases;
 using Npgsql;
 
