@@ -48,7 +48,8 @@ internal static class CommandTree
         }
 
         var commands = root.Subcommands.Where(command => named.Contains(command.Name)).DefaultIfEmpty(root).ToList();
-        var options = all.Where(word => word.StartsWith('-'))
+        var options = all.TakeWhile(word => word != "--")
+            .Where(word => word.StartsWith('-'))
             .Select(word => word.Trim('[', ']', ',', '.').Split('=')[0]);
         return
             options.FirstOrDefault(option => commands.Exists(command => !OptionsOf(root, command).Contains(option)))

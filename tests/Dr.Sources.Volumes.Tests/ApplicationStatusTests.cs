@@ -10,11 +10,13 @@ public sealed class ApplicationStatusTests(SharedApiServer servers)
     {
         using var fixture = await VolumeFixture.StartAsync(servers);
         await fixture.AddAsync("data");
+        await fixture.AddAsync("released");
         await fixture.AddOtherAsync("media");
         await fixture.ShellAsync("sqlite3 'data/my app.db' 'CREATE TABLE note AS SELECT 1 AS id'");
         var point = await fixture.BackUpAsync();
         Assert.Equal("not proven yet", $"{(await DetailsAsync(3))["application"]!["problem"]}");
         await fixture.RunAsync(0, "dr-service prove production");
+        await fixture.DeleteAsync("pvc/released");
         await fixture.ShellAsync(
             "sqlite3 'data/my app.db' 'UPDATE note SET id = 2'; ls -d $PWD/store/dr/*/*/*/*/*/snapshots/* >before"
         );
@@ -23,6 +25,7 @@ public sealed class ApplicationStatusTests(SharedApiServer servers)
         var details = await DetailsAsync(0);
 
         Assert.Equal([$"{fixture.Other} protected", $"{fixture.Space} protected"], await RowsAsync(0));
+        Assert.Single(details["application"]!["claims"]!.AsArray());
         Assert.True((double)details["application"]!["restoreSeconds"]! > 0);
         Assert.Equal(
             ["manual ", $"proven {point}"],

@@ -1,4 +1,5 @@
 using Dr.Catalogs;
+using Dr.Findings;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Proofs;
@@ -33,12 +34,20 @@ public sealed class ApplicationReader(
 
         // A restore that must go back to an earlier point does not use the later captures.
         var usable = points.Find(entry => entry.Point.Id == reach.Point);
-        var applications =
-            usable == newest
-                ? await catalog.ListNewestAsync(newest.Point, cancellationToken)
-                : ListIn(usable)
-                    .UnionBy(ListIn(newest).Select(WithoutBackup), application => application.Name)
-                    .ToList();
+        var applications = await catalog.ListNewestAsync(newest.Point, cancellationToken);
+        if (usable != newest)
+        {
+            var earlier = ListIn(usable).Where(application => StoredClaimsOf(application).Count > 0);
+            var causes = seen.Findings.Where(finding =>
+                finding.Code is Codes.Protection.Suspect or Codes.Kit.Incomplete or Codes.Keys.NotOpenedHere
+            );
+            applications =
+            [
+                .. earlier
+                    .UnionBy(applications.Select(WithoutBackup), application => application.Name)
+                    .Select(application => application with { Findings = [.. causes, .. application.Findings] }),
+            ];
+        }
 
         var proven = points.Find(entry => entry.State == PointState.Proven);
         var provenAt = proven

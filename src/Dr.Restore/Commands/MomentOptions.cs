@@ -2,6 +2,7 @@ using System.CommandLine;
 using Dr.Application.Configuration;
 using Dr.Application.Continuous;
 using Dr.Application.Recovery;
+using Dr.Catalogs;
 using Dr.Errors;
 using Dr.History.Decoding;
 using Dr.Infrastructure.CommandLine;
@@ -129,6 +130,13 @@ internal sealed class MomentOptions
                 text,
                 parts ?? source.Holds,
                 cancellationToken
+            );
+        }
+
+        if (text == PointSelector.Latest && parts is [var only] && source.Request.NewerChanges.ContainsKey(only))
+        {
+            invocation.Note(
+                $"reading point {source.Point.Id}; there are newer backups of {only}, which `--at now` reads"
             );
         }
 

@@ -17,6 +17,14 @@ internal static class ApplicationPage
     {
         var (now, cluster, application, timeline) = report;
         var why = whyUnknown is null ? application.Problem : $"its backups cannot be read: {whyUnknown}";
+
+        // The timeline may have a backup that the last poll has not seen.
+        if (health == Health.Protected && timeline.Backups is [{ Point: null, Problem: { } problem }, ..])
+        {
+            health = Health.Attention;
+            why = $"its newest backup: {problem}";
+        }
+
         return $"""
             <header class="head"><h1>{application.Name}</h1>{HealthMark.Of(health)}</header>
             <p class="small">A namespace of <a href="/clusters/{cluster}#applications">{cluster}</a></p>

@@ -100,8 +100,11 @@ internal sealed record ClusterStatus
             _ => Health.Unknown,
         };
 
+    public ProtectionState StateOf(ApplicationStatus application) =>
+        WhyUnknown is null ? application.State : ProtectionState.Unknown;
+
     public Health HealthOf(ApplicationStatus application) =>
-        (WhyUnknown is null ? application.State : ProtectionState.Unknown) switch
+        StateOf(application) switch
         {
             ProtectionState.Protected => Health.Protected,
             ProtectionState.Attention => Health.Attention,

@@ -17,19 +17,19 @@ internal sealed class ApplicationMetrics
         _meter = meters.Create(ServiceMetrics.MeterName);
         Gauge(
             "dr_application_state",
-            "0 if it is protected, 1 if it needs attention, 2 if it is not protected",
-            (application, _) => (int)application.State
+            "0 if it is protected, 1 if it needs attention, 2 if it is not protected, 3 if the store cannot be read",
+            (application, cluster) => (int)cluster.StateOf(application)
         );
         Gauge("dr_application_bytes", "Size of its files", (application, _) => application.Bytes);
         Gauge(
             "dr_application_backup_age_seconds",
             "Age of the backup of its oldest claim",
-            (application, now) => (now - application.Moment)?.TotalSeconds
+            (application, cluster) => (cluster.At - application.Moment)?.TotalSeconds
         );
         Gauge(
             "dr_application_proof_age_seconds",
             "Time since it was last proven",
-            (application, now) => (now - application.ProvenAt)?.TotalSeconds
+            (application, cluster) => (cluster.At - application.ProvenAt)?.TotalSeconds
         );
         Gauge(
             "dr_application_predicted_recovery_seconds",
@@ -38,13 +38,13 @@ internal sealed class ApplicationMetrics
         );
     }
 
-    private void Gauge(string name, string text, Func<ApplicationStatus, DateTimeOffset, double?> measure) =>
+    private void Gauge(string name, string text, Func<ApplicationStatus, ClusterStatus, double?> measure) =>
         _meter.CreateObservableGauge(
             name,
             () =>
                 from cluster in _status.WithApplications()
                 from application in cluster.Applications
-                let value = measure(application, cluster.At)
+                let value = measure(application, cluster)
                 where value is not null
                 select new Measurement<double>(
                     value.Value,

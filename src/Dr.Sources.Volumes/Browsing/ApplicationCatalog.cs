@@ -77,7 +77,7 @@ internal sealed class ApplicationCatalog(
             Array.ForEach(updated, application => applications[application.Name] = application);
         }
 
-        return [.. applications.Values];
+        return [.. applications.Values.Where(application => application.Claims.Count + application.Findings.Count > 0)];
     }
 
     public async Task<IReadOnlyList<ApplicationBackup>> ListBackupsAsync(
@@ -123,7 +123,9 @@ internal sealed class ApplicationCatalog(
             .Where(entry => entry.Kind != CaptureKind.Point || !inPoints.Contains(entry.Id));
         foreach (var batch in own.Chunk(AtOnce))
         {
-            backups.AddRange(await Task.WhenAll(batch.Select(entry => DescribeAsync(entry, cancellationToken))));
+            backups.AddRange(
+                await Task.WhenAll(batch.Select(entry => DescribeAsync(entry, listing, cancellationToken)))
+            );
         }
 
         return [.. backups.OrderByDescending(backup => backup.Time)];
@@ -136,18 +138,33 @@ internal sealed class ApplicationCatalog(
             .Concat(snapshots.Where(snapshot => snapshot.IsPending).Select(_ => "its backup had not ended"))
             .FirstOrDefault();
 
-    private async Task<ApplicationBackup> DescribeAsync(CaptureEntry entry, CancellationToken cancellationToken)
+    // It also has the released volumes of its namespace, and a restore does not use those.
+    private static List<VolumeSnapshot> ClaimsIn(NamespaceCapture capture) =>
+        [.. capture.Snapshots().Where(snapshot => !snapshot.IsUnbound())];
+
+    private static IEnumerable<Finding> FindingsIn(NamespaceCapture capture) =>
+        capture.AllFindings().Where(finding => StoredApplication.NameIn(finding) != VolumeSnapshot.Unbound);
+
+    private async Task<ApplicationBackup> DescribeAsync(
+        CaptureEntry entry,
+        CatalogListing listing,
+        CancellationToken cancellationToken
+    )
     {
         var kind = entry.Kind == CaptureKind.Manual ? "manual" : "scheduled";
-        return await FindCompleteAsync(entry, cancellationToken) is { } capture
-            ? new(
-                capture.ExactTime(),
-                null,
-                kind,
-                capture.Snapshots().Sum(snapshot => snapshot.Bytes),
-                ProblemIn([], capture.AllFindings())
-            )
-            : new(entry.CompletedAt, null, kind, 0, "it is damaged, or not trusted");
+        if (await FindCompleteAsync(entry, cancellationToken) is not { } capture)
+        {
+            return new(entry.CompletedAt, null, kind, 0, "it is damaged, or not trusted");
+        }
+
+        var start = listing.Points.FirstOrDefault(point => point.Point.CompletedAt <= capture.ExactTime());
+        var problem = (start?.State, capture.PrecedesRollback) switch
+        {
+            (PointState.Suspect, _) => "the point before it did not pass its last check",
+            (_, true) => "the state before a rollback; use the command in its report",
+            _ => ProblemIn([], FindingsIn(capture)),
+        };
+        return new(capture.ExactTime(), null, kind, ClaimsIn(capture).Sum(snapshot => snapshot.Bytes), problem);
     }
 
     private async Task<StoredApplication> UpdateAsync(
@@ -172,16 +189,15 @@ internal sealed class ApplicationCatalog(
         var unprotected = inPoint.Findings.Where(finding =>
             finding.Code == Codes.Volumes.NotProtected && capture.Volumes.All(volume => volume.Name != finding.Subject)
         );
-        var application =
-            capture.Volumes.Count == 0
-                ? inPoint
-                : Compose(
-                    inPoint.Name,
-                    [.. capture.Snapshots()],
-                    [.. capture.AllFindings(), .. unprotected],
-                    inPoint.Claims.Where(claim => claim.IsLeftOut),
-                    capture.StartedAt
-                );
+        var application = capture.Volumes.All(volume => StoredApplication.NameIn(volume.Name) != inPoint.Name)
+            ? inPoint
+            : Compose(
+                inPoint.Name,
+                ClaimsIn(capture),
+                [.. FindingsIn(capture), .. unprotected],
+                inPoint.Claims.Where(claim => claim.IsLeftOut),
+                capture.StartedAt
+            );
         return application with { IsAfterPoint = true };
     }
 

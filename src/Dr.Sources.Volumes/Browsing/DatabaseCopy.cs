@@ -23,22 +23,23 @@ internal sealed class DatabaseCopy(VolumeTools tools, EngineCatalog engines, Dat
             async (database, served) =>
             {
                 var found = FindTable(database, served.Tables, table);
-                if (found.IsVolatile)
+                if (found.Gap is { } gap)
                 {
-                    request.Warn(
-                        $"{found} may lack rows: a backup does not have those of unlogged and in-memory tables"
-                    );
+                    request.Warn($"{found} may lack rows: {gap}");
                 }
 
-                var result = await served.Client.RunAsync(found.Dump, output, cancellationToken);
-                RequireClient(database, result.ExitCode);
-                if (!result.Succeeded)
+                foreach (var command in found.Dump)
                 {
-                    throw new DrException(
-                        ErrorCode.Failed,
-                        $"cannot dump {found} from {database.Name}: {result.Error.Trim().ReplaceLineEndings("; ")}",
-                        EarlierPoint
-                    );
+                    var result = await served.Client.RunAsync(command, output, cancellationToken);
+                    RequireClient(database, result.ExitCode);
+                    if (!result.Succeeded)
+                    {
+                        throw new DrException(
+                            ErrorCode.Failed,
+                            $"cannot dump {found} from {database.Name}: {result.Error.Trim().ReplaceLineEndings("; ")}",
+                            EarlierPoint
+                        );
+                    }
                 }
             },
             cancellationToken

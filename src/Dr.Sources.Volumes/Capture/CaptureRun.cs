@@ -102,6 +102,7 @@ internal sealed class CaptureRun(
             Kind = failure is null ? kind : CaptureKind.Failed,
             StartedAt = CaptureEntry.Truncate(_startedAt),
             CompletedAt = CaptureEntry.Truncate(context.Clock.GetUtcNow()),
+            PrecedesRollback = options.PrecedesStop || options.Only is not null,
             PreviousAt = earlier.FirstOrDefault(entry => entry.Kind != CaptureKind.Failed)?.StartedAt,
             Repository = copy.Repository,
             PasswordId = copy.PasswordHolder?.PasswordId ?? ResticPassword.IdOf(password),

@@ -26,11 +26,11 @@ internal sealed record ServedDatabase(
 );
 
 /// <param name="Name">Its parts, such as the database, the schema and the table.</param>
-/// <param name="Dump">The command that prints it as SQL.</param>
-internal sealed record ServedTable(string[] Name, IReadOnlyList<string> Dump)
+/// <param name="Dump">The commands that print it as SQL, one after another.</param>
+internal sealed record ServedTable(string[] Name, params IReadOnlyList<string>[] Dump)
 {
-    /// <summary>No backup has all its rows, because they do not survive a crash.</summary>
-    public bool IsVolatile { get; init; }
+    /// <summary>Why the dump may lack rows; null if it has all.</summary>
+    public string? Gap { get; init; }
 
     /// <summary>Whether a text is its name, with or without the parts that qualify it.</summary>
     public bool Matches(string text) =>

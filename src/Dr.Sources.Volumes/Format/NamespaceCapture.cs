@@ -63,6 +63,10 @@ public sealed record NamespaceCapture
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRepositoryLost { get; init; }
 
+    /// <summary>A rollback has stored it, as the state that it was about to replace.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool PrecedesRollback { get; init; }
+
     /// <summary>Why it failed. Only the process that made it knows that.</summary>
     [JsonIgnore]
     public DrException? Failure { get; init; }

@@ -86,14 +86,15 @@ public sealed class DatabaseCopyTests(SharedApiServer servers) : IAsyncLifetime
         await using var server = await (
             client == MySqlClient ? StartMySqlAsync(_fixture) : StartMariaDbAsync(_fixture)
         );
+        await server.RunAsync($"{client} -e 'ALTER TABLE shop.account ADD price FLOAT DEFAULT 1234567'");
         await _fixture.BackUpAsync();
 
         await SaveAsync("account");
 
         Assert.Equal(
-            "50000\t0",
+            "50000\t0\t1234567",
             await server.RunAsync(
-                $"{client} -e 'CREATE DATABASE scratch' && ! {client} shop </srv/data/table.sql 2>/dev/null && {client} scratch </srv/data/table.sql && {client} -e 'SELECT count(*), sum(balance) FROM scratch.account'"
+                $"{client} -e 'CREATE DATABASE scratch' && ! {client} shop </srv/data/table.sql 2>/dev/null && {client} scratch </srv/data/table.sql && {client} -e 'SELECT count(*), sum(balance), avg(price) FROM scratch.account'"
             )
         );
         Assert.Equal(

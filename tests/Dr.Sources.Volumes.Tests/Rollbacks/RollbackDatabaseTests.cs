@@ -37,6 +37,8 @@ public sealed class RollbackDatabaseTests(SharedApiServer servers) : RollbackSit
 
         await RollBackAsync(0);
         Assert.Equal("9", await server.RunAsync(Count));
+        var status = await Fixture.RunAsync(3, $"dr-restore status -n {Fixture.Space}");
+        Assert.Equal(2, status.Out.AsSpan().Count("the state before a rollback"));
 
         await server.KillAsync();
         await UndoAsync(0);

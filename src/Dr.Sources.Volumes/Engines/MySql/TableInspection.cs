@@ -12,7 +12,7 @@ internal sealed class TableInspection(TimeProvider clock)
         """;
 
     // Log tables are appended to while they are copied.
-    private const string Tables = $"""
+    public const string Tables = $"""
         SELECT table_schema, table_name, engine, table_type
         {FromTables} AND CONCAT(table_schema, '.', table_name) NOT IN ('mysql.general_log', 'mysql.slow_log')
         """;
@@ -68,11 +68,11 @@ internal sealed class TableInspection(TimeProvider clock)
         };
     }
 
-    /// <returns>The schema, the name, the engine and the type of each table.</returns>
-    public async Task<List<string[]>> ListAsync(string sockets, CancellationToken cancellationToken)
+    /// <summary>Waits for the server, and runs one query.</summary>
+    public async Task<List<string[]>> QueryAsync(string sockets, string sql, CancellationToken cancellationToken)
     {
         await using var connection = await WaitForServerAsync(sockets, cancellationToken);
-        return await QueryAsync(connection, Tables, cancellationToken);
+        return await QueryAsync(connection, sql, cancellationToken);
     }
 
     /// <summary><c>CHECK TABLE</c> only counts the entries of an index, so this statement compares their values with the rows.</summary>
@@ -180,7 +180,7 @@ internal sealed class TableInspection(TimeProvider clock)
         return await ConfinedServer.ReadAsync(command, CancellationToken.None);
     }
 
-    private static string NameOf(string[] row) => $"{Quote(row[0])}.{Quote(row[1])}";
+    public static string NameOf(string[] row) => $"{Quote(row[0])}.{Quote(row[1])}";
 
-    private static string Quote(string name) => $"`{name.Replace("`", "``", StringComparison.Ordinal)}`";
+    public static string Quote(string name) => $"`{name.Replace("`", "``", StringComparison.Ordinal)}`";
 }

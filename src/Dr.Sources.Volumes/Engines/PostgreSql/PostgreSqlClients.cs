@@ -85,7 +85,7 @@ internal sealed class PostgreSqlClients : IEngineClient
                 [.. Login(database), "pg_dump", "--strict-names", $"--encoding={encoding}", .. selection]
             )
             {
-                IsVolatile = members.Any(member => member[3] == "u"),
+                Gap = members.Any(member => member[3] == "u") ? "no backup has those of an unlogged table" : null,
             };
 
         static string Text(string hex) => Encoding.UTF8.GetString(Convert.FromHexString(hex));
