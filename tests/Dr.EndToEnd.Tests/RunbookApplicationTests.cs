@@ -78,6 +78,7 @@ public sealed class RunbookApplicationTests : IAsyncDisposable
             if (step.Section == "What must be stopped")
             {
                 await _site.KubectlAsync("-n", "shop", "wait", "--for=delete", "pod/db-0", "--timeout=5m");
+                (await _site.RunAsync("dr-service backup prod --namespace shop")).AssertExitCode(3);
             }
         }
     }
