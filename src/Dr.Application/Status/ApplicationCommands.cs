@@ -37,10 +37,9 @@ public static class ApplicationCommands
         }
 
         var state = newest.Point is { } point ? $"{point}" : $"{PointSelector.Latest} {OptionOf(newest)}";
-        if (
-            application.Databases.Where(database => database.HasSql).MinBy(database => database.Version is null) is
-            { } database
-        )
+        // A server comes before a file, which has no version.
+        var queryable = application.Databases.Where(database => database.HasSql);
+        if (queryable.MinBy(database => database.Version is null) is { } database)
         {
             yield return Restore(
                 $"sql {state} {SshCommandLine.QuoteIfNeeded(database.Name)}",
@@ -49,20 +48,18 @@ public static class ApplicationCommands
         }
 
         var claims = application.Claims.Where(claim => claim.Moment is not null);
-        if (
-            claims.MinBy(claim =>
-                application.Databases.Count(database =>
-                    database.Name.StartsWith($"{claim.Name}:", StringComparison.Ordinal)
-                )
-            ) is
-            { } files
-        )
+        if (claims.MinBy(CountDatabases) is { } files)
         {
             yield return new(
                 $"dr-restore get {state} volumes:{files.Name}{options} > {Path.GetFileName(files.Name)}.tar",
                 "Save the files of a claim"
             );
         }
+
+        int CountDatabases(StoredClaim claim) =>
+            application.Databases.Count(database =>
+                database.Name.StartsWith($"{claim.Name}:", StringComparison.Ordinal)
+            );
 
         Example Restore(string arguments, string purpose) => new($"dr-restore {arguments}{options}", purpose);
     }

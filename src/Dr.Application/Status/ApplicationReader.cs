@@ -35,11 +35,15 @@ public sealed class ApplicationReader(
         // A restore that must go back to an earlier point does not use the later captures.
         var usable = points.Find(entry => entry.Point.Id == reach.Point);
         var applications = await catalog.ListNewestAsync(newest.Point, cancellationToken);
-        if (usable != newest)
+        if (usable != newest || newest.Archived is not null)
         {
             var earlier = ListIn(usable).Where(application => StoredClaimsOf(application).Count > 0);
             var causes = seen.Findings.Where(finding =>
-                finding.Code is Codes.Protection.Suspect or Codes.Kit.Incomplete or Codes.Keys.NotOpenedHere
+                finding.Code
+                    is Codes.Protection.Suspect
+                        or Codes.Point.Archived
+                        or Codes.Kit.Incomplete
+                        or Codes.Keys.NotOpenedHere
             );
             applications =
             [
@@ -54,19 +58,9 @@ public sealed class ApplicationReader(
             ?.Proofs.Where(proof => proof is { Level: ProofLevel.Proven, Passed: true })
             .Max(proof => (DateTimeOffset?)proof.At);
         var provenClaims = ListIn(proven).SelectMany(StoredClaimsOf).ToHashSet();
-        var oldest = applications
-            .SelectMany(application => application.Claims)
-            .Where(claim => !claim.IsLeftOut)
-            .Select(claim => claim.Moment)
-            .Order()
-            .FirstOrDefault();
-        var isNewer = oldest > reach.Moment && applications.All(application => application.IsAfterPoint);
         return seen with
         {
-            Sources =
-            [
-                .. seen.Sources.Select(source => isNewer && source == reach ? source with { Moment = oldest } : source),
-            ],
+            Sources = [.. seen.Sources.Select(source => source == reach ? Extend(source, applications) : source)],
             Applications =
             [
                 .. applications.Select(application =>
@@ -106,6 +100,19 @@ public sealed class ApplicationReader(
                 .. await DatabaseReach.ListWindowsAsync(segments, usable, name, cancellationToken),
             ]
         );
+    }
+
+    /// <summary>The source with a later moment, if all its applications were backed up after its point.</summary>
+    private static RestorableSource Extend(RestorableSource source, IReadOnlyList<StoredApplication> applications)
+    {
+        var claims = applications.SelectMany(application => application.Claims).Where(claim => !claim.IsLeftOut);
+        var oldest = claims.Select(claim => claim.Moment).Order().FirstOrDefault();
+        return oldest > source.Moment && applications.All(application => application.IsAfterPoint)
+            ? source with
+            {
+                Moment = oldest,
+            }
+            : source;
     }
 
     private static List<string> StoredClaimsOf(StoredApplication application) =>

@@ -75,7 +75,7 @@ public sealed record ApplicationStatus(
                 ProvenAt = proofs.Order().First(),
                 RestoreSeconds = seen.Prediction?.SecondsOf(stored.Name),
             };
-            var (state, problem) = status.Evaluate(now - seen.Objective.RecoveryPoint, stored.ProvenAt);
+            var (state, problem) = status.Evaluate(now, seen.Objective.RecoveryPoint, stored.ProvenAt);
             return status with { State = state, Problem = problem };
         }
     }
@@ -97,7 +97,11 @@ public sealed record ApplicationStatus(
         string Since(DateTimeOffset time) => duration(now > time ? now - time : TimeSpan.Zero);
     }
 
-    private (ProtectionState, string?) Evaluate(DateTimeOffset oldestAllowed, DateTimeOffset? pointProvenAt) =>
+    private (ProtectionState, string?) Evaluate(
+        DateTimeOffset now,
+        TimeSpan objective,
+        DateTimeOffset? pointProvenAt
+    ) =>
         this switch
         {
             { Moment: null } => (ProtectionState.Unprotected, "a claim has no usable backup"),
@@ -105,14 +109,18 @@ public sealed record ApplicationStatus(
                 ProtectionState.Unprotected,
                 "a database is damaged"
             ),
-            _ when Moment < oldestAllowed => (ProtectionState.Unprotected, "older than the objective"),
+            _ when now - Moment > objective => (ProtectionState.Unprotected, "older than the objective"),
             _ when Databases.Any(database => database.NotChecked is not null) => (
                 ProtectionState.Attention,
                 "a database is not checked"
             ),
             { Findings: [var worst, ..] } => (ProtectionState.Attention, worst.Code),
+            _ when Moment - now > ClockSkew.Tolerated => (
+                ProtectionState.Attention,
+                "its backup is dated in the future"
+            ),
             { ProvenAt: null } => (ProtectionState.Attention, "not proven yet"),
-            _ when pointProvenAt < oldestAllowed => (ProtectionState.Attention, "not proven within the objective"),
+            _ when now - pointProvenAt > objective => (ProtectionState.Attention, "not proven within the objective"),
             _ => (ProtectionState.Protected, null),
         };
 }

@@ -154,7 +154,7 @@ internal sealed class ApplicationCatalog(
         var kind = entry.Kind == CaptureKind.Manual ? "manual" : "scheduled";
         if (await FindCompleteAsync(entry, cancellationToken) is not { } capture)
         {
-            return new(entry.CompletedAt, null, kind, 0, "it is damaged, or not trusted");
+            return new(entry.CompletedAt, null, kind, 0, "it is damaged, archived or not trusted");
         }
 
         var start = listing.Points.FirstOrDefault(point => point.Point.CompletedAt <= capture.ExactTime());
@@ -179,7 +179,7 @@ internal sealed class ApplicationCatalog(
                 Severity.Warning,
                 Codes.Volumes.Damaged,
                 $"{inPoint.Name}/*",
-                $"its backup of {HumanText.Time(entry.CompletedAt)} is damaged, or no trusted key has signed it",
+                $"its backup of {HumanText.Time(entry.CompletedAt)} is damaged or archived, or no trusted key has signed it",
                 $"run `dr-service backup {layout.Cluster} --namespace {inPoint.Name}`"
             );
             return inPoint with { Findings = [.. inPoint.Findings, damage], IsAfterPoint = true };
@@ -204,7 +204,16 @@ internal sealed class ApplicationCatalog(
     /// <returns>Null if it cannot be read, or if the store lacks one of its snapshots.</returns>
     private async Task<NamespaceCapture?> FindCompleteAsync(CaptureEntry entry, CancellationToken cancellationToken)
     {
-        var capture = await _log.FindAsync(entry, cancellationToken);
+        NamespaceCapture? capture;
+        try
+        {
+            capture = await _log.FindAsync(entry, cancellationToken);
+        }
+        catch (StoreException exception) when (exception.IsArchived)
+        {
+            return null;
+        }
+
         foreach (var snapshot in capture?.Snapshots() ?? [])
         {
             var files = new ResticFiles(store, layout, snapshot.Repository);

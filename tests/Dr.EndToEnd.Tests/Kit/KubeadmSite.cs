@@ -101,7 +101,12 @@ internal sealed class KubeadmSite : IAsyncDisposable
         await Waiting.UntilAsync(
             "changes are stored",
             Waiting.WaitTimeout,
-            _ => Task.FromResult(Directory.EnumerateFiles(File("backups"), "*.seg", SearchOption.AllDirectories).Any()),
+            _ =>
+                Task.FromResult(
+                    Directory
+                        .EnumerateFiles(File("backups"), "*.seg", SearchOption.AllDirectories)
+                        .Any(file => file.Contains("/segments/etcd/", StringComparison.Ordinal))
+                ),
             Cancellation
         );
         return service;

@@ -1,4 +1,3 @@
-using Dr.Sources.Volumes.Engines.MySql;
 using Dr.Testing;
 using Dr.Testing.Servers;
 using static Dr.Sources.Volumes.Tests.Databases.Applications;
