@@ -79,9 +79,10 @@ public sealed class ReleasedStoreTests(SharedMariaDb mariaDb) : IAsyncLifetime
     public async Task The_next_command_after_an_inventory_includes_the_stored_changes_unless_a_point_was_named()
     {
         var newest = await NextCommandAsync("latest", "newest.yaml");
-        var named = await NextCommandAsync(newest[2], "named.yaml");
+        var point = (await _released.RestoreAsync(["show", "latest", "--id", "--json"])).Json["id"];
+        var named = await NextCommandAsync($"{point}", "named.yaml");
 
-        Assert.Equal(["--at", "now"], newest[^2..]);
+        Assert.Equal(["latest", "--at", "now"], newest[2..5]);
         Assert.EndsWith("named.yaml", named[^1], StringComparison.Ordinal);
 
         async Task<string[]> NextCommandAsync(string point, string file)

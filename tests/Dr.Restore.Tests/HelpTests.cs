@@ -14,6 +14,7 @@ public sealed class HelpTests : IDisposable
             "show",
             "ls",
             "get",
+            "sql",
             "diff",
             "history",
             "restore",

@@ -70,9 +70,9 @@ internal sealed class DurableFolders(string root)
             // A concurrent delete already removed it.
             return true;
         }
-        catch (IOException) when (Directory.Exists(folder))
+        catch (IOException)
         {
-            // A concurrent put created an object here, so the folder is still needed.
+            // A concurrent put created an object here, and another delete may have removed the folder since.
             return false;
         }
     }

@@ -120,7 +120,7 @@ public sealed class ApiTests : IAsyncLifetime
         var document = (await GetAsync("/api/v1/openapi.json"))!;
 
         var ways = document["paths"]!.AsObject();
-        Assert.Equal(12, ways.Sum(way => way.Value!.AsObject().Count));
+        Assert.Equal(13, ways.Sum(way => way.Value!.AsObject().Count));
         Assert.All(ways, way => Assert.StartsWith("/api/v1/", way.Key, StringComparison.Ordinal));
         Assert.Equal("string", Text(document["components"]!["schemas"]!["RecoveryPointId"]!, "type"));
     }
