@@ -22,11 +22,7 @@ internal sealed class FetchCommand : DrCommand
     };
 
     public FetchCommand(ProgramEnvironment environment)
-        : base(
-            environment,
-            "fetch",
-            "Write the decrypted artifacts of a recovery point to new files, without its volumes."
-        )
+        : base(environment, "fetch", "Decrypt a recovery point to new files, without its volumes.")
     {
         Arguments.Add(_point = RestoreArguments.Point(environment));
         Options.Add(_to);
