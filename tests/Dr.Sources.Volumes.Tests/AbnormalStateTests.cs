@@ -16,7 +16,7 @@ public sealed class AbnormalStateTests(SharedApiServer servers)
 
         var backup = await fixture.RunAsync(3, "dr-service backup production --json");
         var proof = await fixture.RunAsync(3, "dr-service prove production --json");
-        var kept = await fixture.RunAsync(0, $"dr-restore get latest volumes:{fixture.Space}/data/content");
+        var kept = await fixture.RunAsync(3, $"dr-restore get latest volumes:{fixture.Space}/data/content");
         await fixture.RunAsync(0, $"dr-service backup production --accept volumes:{fixture.Space}/data");
 
         Assert.Equal([$"volumes.abnormal {fixture.Space}/data"], VolumeFixture.Codes(backup.Json));

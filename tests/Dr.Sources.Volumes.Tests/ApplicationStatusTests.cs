@@ -61,7 +61,7 @@ public sealed class ApplicationStatusTests(SharedApiServer servers)
         using var fixture = await VolumeFixture.StartAsync(servers);
         await fixture.AddAsync("data");
         await fixture.ShellAsync(
-            "mkdir -p 'data/a/up [1]/empty' out; cd data/a/up*; echo text >ü; ln -s ü link; chown -hR 1234:2345 .; chmod 2750 ."
+            "mkdir -p 'data/a/up [1]/empty' out; ln -s a data/link; cd data/a/up*; echo text >ü; ln -s ü link; chown -hR 1234:2345 .; chmod 2750 ."
         );
         await fixture.BackUpAsync();
 
@@ -74,6 +74,11 @@ public sealed class ApplicationStatusTests(SharedApiServer servers)
         );
         await fixture.RunAsync(2, $"dr-restore get latest volumes:{fixture.Space}/data/a --json");
         Assert.Contains(
+            "is a symbolic link",
+            $"{await fixture.RunAsync(2, $"dr-restore get latest volumes:{fixture.Space}/data/link")}",
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
             "volumes were not fetched",
             $"{await fixture.RunAsync(0, "dr-restore fetch latest --to point")}",
             StringComparison.Ordinal
@@ -81,5 +86,6 @@ public sealed class ApplicationStatusTests(SharedApiServer servers)
         await fixture.ShellAsync("rm -r data/*");
         await fixture.RunAsync(3, "dr-service backup production");
         await fixture.RunAsync(3, $"dr-restore get latest volumes:{fixture.Space}/data/a");
+        await fixture.RunAsync(3, $"dr-restore get latest volumes:{fixture.Space}/data/random");
     }
 }

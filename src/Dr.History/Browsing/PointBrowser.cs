@@ -102,7 +102,7 @@ public sealed class PointBrowser(RestoreSource.FromPoint source, IReadOnlyList<I
 
     /// <summary>Reads one item completely and verifies it. The caller disposes the content.</summary>
     /// <exception cref="DrException">There is no such item, or it is a secret that may not be shown (<see cref="ErrorCode.Usage"/>).</exception>
-    public async Task<(Stream Content, string? Warning)> GetAsync(
+    public async Task<(Stream Content, WrittenItem Item)> GetAsync(
         ItemPath path,
         bool showSecrets,
         CancellationToken cancellationToken
@@ -117,7 +117,7 @@ public sealed class PointBrowser(RestoreSource.FromPoint source, IReadOnlyList<I
                 ?? throw await NotOneAsync(browser, path, cancellationToken);
             content.Position = 0;
             return showSecrets || !written.IsSecret
-                ? (content, written.Warning)
+                ? (content, written)
                 : throw new DrException(
                     ErrorCode.Usage,
                     $"will not print {path}: it holds a Secret or key material",

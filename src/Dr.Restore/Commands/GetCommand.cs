@@ -79,16 +79,14 @@ internal sealed class GetCommand : DrCommand
                 { } doubts
             )
             {
-                doubts.ToList().ForEach(invocation.Warn);
-                return BrowseOptions.Report(invocation, browser, [path.Part], path.Name)
-                    ?? (doubts.Count > 0 ? ErrorCode.Degraded : null);
+                return Report(doubts);
             }
         }
 
-        var (content, warning) = await browser.GetAsync(path, invocation.Value(_showSecrets), cancellationToken);
+        var (content, item) = await browser.GetAsync(path, invocation.Value(_showSecrets), cancellationToken);
         await using (content)
         {
-            if (warning is not null)
+            if (item.Warning is { } warning)
             {
                 invocation.Warn(warning);
             }
@@ -100,7 +98,14 @@ internal sealed class GetCommand : DrCommand
             );
         }
 
-        return BrowseOptions.Report(invocation, browser, [path.Part], path.Name);
+        return Report(item.Doubts);
+
+        ErrorCode? Report(IReadOnlyList<string> doubts)
+        {
+            doubts.ToList().ForEach(invocation.Warn);
+            return BrowseOptions.Report(invocation, browser, [path.Part], path.Name)
+                ?? (doubts.Count > 0 ? ErrorCode.Degraded : null);
+        }
     }
 
     private static Stream ArchiveOutput(Invocation invocation, ItemPath path) =>

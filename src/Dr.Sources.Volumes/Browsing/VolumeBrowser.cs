@@ -1,8 +1,8 @@
 using System.Formats.Tar;
 using System.Text;
 using System.Text.Json.Nodes;
+using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Infrastructure.Wording;
 using Dr.Manifests;
 using Dr.Modules.Browsing;
 using Dr.Modules.Restores;
@@ -58,9 +58,16 @@ internal sealed class VolumeBrowser(VolumeTools tools, RestoreSource.FromPoint s
         }
 
         var restic = await new PointRepositories(tools, source, null, cancellationToken).OpenAsync(snapshot);
-        if ((await FindAsync(restic, snapshot, path, cancellationToken))?.TextAt("type") != "file")
+        switch ((await FindAsync(restic, snapshot, path, cancellationToken))?.TextAt("type"))
         {
-            return null;
+            case "symlink":
+                throw new DrException(
+                    ErrorCode.Usage,
+                    $"{name} is a symbolic link, and has no content",
+                    "name its target, or get its directory, whose tar stream has the link"
+                );
+            case not "file":
+                return null;
         }
 
         var result = await restic.ReadAsync(
@@ -69,12 +76,10 @@ internal sealed class VolumeBrowser(VolumeTools tools, RestoreSource.FromPoint s
             cancellationToken
         );
         return result.Succeeded
-            ? new WrittenItem(
-                IsSecret: false,
-                snapshot.IsStale || snapshot.IsPending
-                    ? $"{snapshot.Name} was not copied for this point; the file is from {HumanText.Time(snapshot.CapturedAt)}"
-                    : null
-            )
+            ? new WrittenItem(IsSecret: false)
+            {
+                Doubts = [.. SnapshotDoubts.Of(snapshot with { IsIncomplete = false })],
+            }
             : throw restic.Failure($"read {name}", result);
     }
 
