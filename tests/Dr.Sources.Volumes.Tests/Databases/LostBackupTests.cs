@@ -169,7 +169,8 @@ public sealed class LostBackupTests(SharedApiServer servers) : IAsyncLifetime
         var log = _backup.StandardError.ReadToEndAsync(VolumeFixture.Cancellation);
         if (await Task.WhenAny(moment, _backup.WaitForExitAsync(VolumeFixture.Cancellation)) != moment)
         {
-            Assert.Fail($"the backup ended first: {await log}");
+            var report = await _backup.StandardOutput.ReadToEndAsync(VolumeFixture.Cancellation);
+            Assert.Fail($"the backup ended first: {await log}{report}");
         }
 
         await moment;
