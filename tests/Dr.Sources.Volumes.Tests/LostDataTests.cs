@@ -102,7 +102,7 @@ public sealed class LostDataTests(SharedApiServer servers)
     {
         using var folder = TestFolder.Create("restic");
         using var fixture = await VolumeFixture.StartAsync(servers, folder.Path);
-        // restic creates its target after it has read the index. The download limit keeps it busy until it is stopped.
+        // restic writes its first file after it has read the index. The download limit keeps it busy until it is stopped.
         await fixture.ShellAsync(
             $"""
             cat >{folder.File("restic")} <<'END'
@@ -124,7 +124,7 @@ public sealed class LostDataTests(SharedApiServer servers)
         fixture.Change("data");
 
         var restore = fixture.RestoreAsync(0, "data");
-        await fixture.ShellAsync("until compgen -G '.dr-restore-*/files'; do sleep 0.05; done; kill -STOP $(<pid)");
+        await fixture.ShellAsync("until compgen -G '.dr-restore-*/files/*'; do sleep 0.05; done; kill -STOP $(<pid)");
         await fixture.RunAsync(0, "dr-service prune production");
         await fixture.ShellAsync("kill -CONT $(<pid)");
         await restore;
