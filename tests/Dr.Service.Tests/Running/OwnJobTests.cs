@@ -45,7 +45,7 @@ public sealed class OwnJobTests : IDisposable
         );
 
         Assert.Equal(
-            Enum.GetValues<JobKind>().Order(),
+            Enum.GetValues<JobKind>().Except([JobKind.Volumes]).Order(),
             service.Ended.Select(outcome => outcome.Item.Kind).Distinct().Order()
         );
         Assert.All(

@@ -17,9 +17,10 @@ public sealed class UncheckedDatabaseTests(SharedApiServer servers)
         await lab.ProveAsync(0);
         await lab.ShellAsync("mkdir -p data/pg/global; echo 99 | tee data/pg/PG_VERSION >data/pg/global/pg_control");
         await lab.BackUpAsync();
+        await lab.RunAsync(0, "dr-service status");
         Assert.Matches(
             @"LevelDB, [^;]*; Dr has no check for LevelDB",
-            (await lab.RunAsync(0, "dr-service status")).Out
+            (await lab.RunAsync(3, $"dr-service status -n {lab.Space}")).Out
         );
 
         await lab.ProveAsync(0);

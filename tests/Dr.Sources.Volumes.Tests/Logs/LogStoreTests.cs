@@ -47,7 +47,8 @@ public sealed class LogStoreTests(SharedApiServer servers) : LogSite(servers)
             $"{(await Fixture.ProveAsync(0)).Json["changes"]!["covered"]}",
             StringComparison.Ordinal
         );
-        Assert.Matches("data:/pg .*loss: the last .*continuous", (await Fixture.RunAsync(0, "dr-restore status")).Out);
+        var status = $"dr-restore status -n {Fixture.Space}";
+        Assert.Matches("data:/pg .*loss: the last .*continuous", (await Fixture.RunAsync(0, status)).Out);
         var digest = await Fixture.DigestAsync("data");
         var largest = Segments.MaxBy(file => new FileInfo(file).Length)!;
         await Fixture.ShellAsync("cp -a store intact");
@@ -65,15 +66,12 @@ public sealed class LogStoreTests(SharedApiServer servers) : LogSite(servers)
             await Fixture.RunAsync(4, RestoreAt(late));
             await Fixture.RunAsync(4, RestoreAt("now"));
             await Fixture.RunAsync(damage == damages[^1] ? 0 : 3, "dr-restore status");
+            await Fixture.RunAsync(damage == damages[^1] ? 0 : 3, status);
             Assert.Equal(digest, await Fixture.DigestAsync("data"));
         }
 
         await Fixture.ProveAsync(4);
-        Assert.Contains(
-            "may not be restorable",
-            (await Fixture.RunAsync(3, "dr-restore status")).Out,
-            StringComparison.Ordinal
-        );
+        Assert.Contains("may not be restorable", (await Fixture.RunAsync(3, status)).Out, StringComparison.Ordinal);
         Assert.Equal("1", await QueryAtAsync(server, early));
     }
 
