@@ -199,7 +199,10 @@ public sealed class PackagedRecoveryTests : IAsyncDisposable
         await _site.EventuallyAsync(
             "ssh",
             "8",
-            $"dr-restore status --json >status.json; code=$?; cat status.json; [ $code = 0 ] && ! grep -q 'newestProven.*{before}' status.json"
+            $"""
+            dr-restore status --json | tee status.json
+            grep newestProven status.json | grep -v {before} && [ "$(grep '"code"' status.json | cut -d '"' -f 4 | sort -u)" = continuous.gap ]
+            """
         );
         await _site.EventuallyAsync(
             "ssh",
