@@ -11,6 +11,9 @@ public sealed class ProofLog(StoreLayout layout, IReadOnlyList<TrustedKey> trust
 {
     private const string StoredProof = "-stored.json";
 
+    private static readonly TimeSpan s_longestCommit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_retry = TimeSpan.FromMilliseconds(200);
+
     /// <summary>The proof that a backup writes last. Null once a prune has started: it removes this proof first and its signature last.</summary>
     /// <param name="proofs">All proof keys of one point, in key order.</param>
     public static ObjectKey? ProofOfBackup(IEnumerable<ObjectKey> proofs)
@@ -36,13 +39,14 @@ public sealed class ProofLog(StoreLayout layout, IReadOnlyList<TrustedKey> trust
         var proofs = new List<Proof>();
         var damaged = new List<DamagedProof>();
         var refusals = new List<StoreException>();
-        // A signature alone counts too: the proof is written right after it, and has usually arrived since the listing.
+        // A signature alone counts too, because the proof is written right after it.
         var listed = entries.Select(entry => (Key: StoreLayout.DocumentOf(entry.Key), entry.ModifiedAt));
         foreach (var (index, (key, storedAt)) in listed.DistinctBy(entry => entry.Key).Index())
         {
             try
             {
-                var bytes = await SignedDocuments.ReadAsync(reader, key, trusted, cancellationToken);
+                // The first is that of the backup, and its absence is no damage.
+                var bytes = await ReadSignedAsync(reader, key, index == 0 ? null : storedAt, cancellationToken);
                 if (Proof.Parse(bytes, key.ToString()) is var read && SpeaksOf(read, point))
                 {
                     proofs.Add(Lean(read, point, proofs) with { At = NotAfter(storedAt, read.At) });
@@ -80,6 +84,32 @@ public sealed class ProofLog(StoreLayout layout, IReadOnlyList<TrustedKey> trust
             signingKey,
             cancellationToken
         );
+
+    /// <summary>Waits for a proof whose signature has just been stored, because its point would count as damaged.</summary>
+    /// <param name="signedAt">By the store's clock; null not to wait.</param>
+    private async Task<byte[]> ReadSignedAsync(
+        IObjectReader reader,
+        ObjectKey key,
+        DateTimeOffset? signedAt,
+        CancellationToken cancellationToken
+    )
+    {
+        var clock = TimeProvider.System;
+        while (true)
+        {
+            try
+            {
+                return await SignedDocuments.ReadAsync(reader, key, trusted, cancellationToken);
+            }
+            catch (StoreException exception)
+                when (exception.Kind == StoreErrorKind.NotFound
+                    && (clock.GetUtcNow() - signedAt)?.Duration() < s_longestCommit
+                )
+            {
+                await Task.Delay(s_retry, clock, cancellationToken);
+            }
+        }
+    }
 
     private static DateTimeOffset NotAfter(DateTimeOffset storedAt, DateTimeOffset claimed) =>
         claimed > storedAt + ClockSkew.Tolerated ? storedAt : claimed;

@@ -42,6 +42,29 @@ public sealed class DamagedProofTests : IDisposable
     }
 
     [Fact]
+    public async Task A_proof_that_is_being_written_is_not_taken_for_a_lost_one()
+    {
+        var point = await _fixture.NextAsync();
+        await _fixture.ProveAsync(point, ProofLevel.Proven, passed: true);
+        var (store, none) = (_fixture.Store, CancellationToken.None);
+        var key = _fixture.Layout.Proof(point.Id, _fixture.Clock.GetUtcNow(), "proven");
+        var content = await SignedDocuments.ReadAsync(store, key, _fixture.Catalog.Trusted, none);
+        await store.DeleteAsync(key, none);
+        var listed = await store
+            .ListAsync(_fixture.Layout.ProofsPrefix, none)
+            .Select(entry => entry with { ModifiedAt = TimeProvider.System.GetUtcNow() })
+            .ToListAsync(none);
+
+        var reading = new ProofLog(_fixture.Layout, _fixture.Catalog.Trusted).ReadAsync(store, point, listed, none);
+        await Task.Delay(TimeSpan.FromMilliseconds(300), TimeProvider.System, none);
+        await store.PutAsync(key, new MemoryStream(content), none);
+
+        var (proofs, damaged, _) = await reading;
+        Assert.Empty(damaged);
+        Assert.Equal(PointState.Proven, PointStates.Of(proofs));
+    }
+
+    [Fact]
     public async Task A_passed_proof_of_an_untrusted_key_is_reported_and_changes_nothing()
     {
         var point = await _fixture.NextAsync();
