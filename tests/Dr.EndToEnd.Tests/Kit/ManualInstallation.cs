@@ -59,7 +59,7 @@ internal sealed class ManualInstallation(KubeadmSite site, PackagedMachine machi
     private async Task BackUpKeysAsync()
     {
         var guide = Reader.Open("back-up-keys");
-        await guide.RunUntilAsync("dr-service check");
+        await guide.RunUntilAsync("dr-service kit");
         await Reader.RunAsync(
             $"""
             ssh {Node} 'useradd -m -p "*" dr; echo "dr ALL=(ALL) NOPASSWD: ALL" >/etc/sudoers.d/dr; mkdir ~dr/.ssh; cat >~dr/.ssh/authorized_keys' </etc/dr/keys/ssh.key.pub
