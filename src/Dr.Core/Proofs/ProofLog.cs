@@ -45,7 +45,7 @@ public sealed class ProofLog(StoreLayout layout, IReadOnlyList<TrustedKey> trust
         {
             try
             {
-                // The first is that of the backup, and its absence is no damage.
+                // The first is that of the backup, and may be absent.
                 var bytes = await ReadSignedAsync(reader, key, index == 0 ? null : storedAt, cancellationToken);
                 if (Proof.Parse(bytes, key.ToString()) is var read && SpeaksOf(read, point))
                 {
