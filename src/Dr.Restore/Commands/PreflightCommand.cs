@@ -23,11 +23,7 @@ internal sealed class PreflightCommand : DrCommand
     private readonly Option<string> _cluster;
 
     public PreflightCommand(ProgramEnvironment environment)
-        : base(
-            environment,
-            "preflight",
-            "Check the machines of an inventory and the network between them. Leaves nothing behind."
-        )
+        : base(environment, "preflight", "Check the machines of an inventory and their network. Leaves nothing behind.")
     {
         Options.Add(_inventory);
         Options.Add(_point);
