@@ -71,6 +71,7 @@ public sealed class LogStoreTests(SharedApiServer servers) : LogSite(servers)
         }
 
         await Fixture.ProveAsync(4);
+        await Fixture.RunAsync(3, "dr-restore status");
         Assert.Contains("may not be restorable", (await Fixture.RunAsync(3, status)).Out, StringComparison.Ordinal);
         Assert.Equal("1", await QueryAtAsync(server, early));
     }
