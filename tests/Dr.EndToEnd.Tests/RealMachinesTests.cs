@@ -65,7 +65,7 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
         Assert.Equal(actions.Except(apart), struck.Except(apart).Order(StringComparer.Ordinal));
 
         await machines.Lab.DoAsync("power-off", "node2", Cancellation);
-        await machines.Lab.DoAsync("power-on", "node2", Cancellation);
+        await machines.PowerOnAsync("node2", Cancellation);
         await Waiting.UntilAsync(
             "the member on node2 is back",
             Waiting.WaitTimeout,

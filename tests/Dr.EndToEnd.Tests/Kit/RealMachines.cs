@@ -173,6 +173,14 @@ internal sealed class RealMachines : IAsyncDisposable
         await FirewallAsync("-D", node, cancellationToken);
         await Lab.DoAsync("power-on", node, cancellationToken);
         await SharedLab.AwaitBootAsync(Lab, node, cancellationToken);
+        try
+        {
+            await Lab.Host(node).RunAsync(HostCommand.Shell("true"), cancellationToken);
+        }
+        catch (HostException exception) when (exception.IsUnreachable)
+        {
+            // The shared SSH connection from before the power cut can fail one command as it ends.
+        }
     }
 
     /// <summary>Cuts the power of the five machines, and boots them.</summary>
