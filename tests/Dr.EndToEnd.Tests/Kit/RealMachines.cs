@@ -129,67 +129,6 @@ internal sealed class RealMachines : IAsyncDisposable
     /// <inheritdoc cref="ResumeAsync"/>
     public RunningProgram Resume(Stage stage) => Start(stage, "resume", Path.GetFileName(stage.NewestRun), "--json");
 
-    /// <summary>Pauses the program, powers off a machine, and lets the program continue.</summary>
-    public Task PowerOffUnderAsync(RunningProgram program, string node, CancellationToken cancellationToken) =>
-        UnderAsync(program, () => PowerOffAsync(node, cancellationToken));
-
-    /// <summary>Also powers off a machine, but connections to it end only when their clients time out.</summary>
-    public Task SilenceUnderAsync(RunningProgram program, string node, CancellationToken cancellationToken) =>
-        UnderAsync(
-            program,
-            async () =>
-            {
-                // why: while the link is up, the shared kernel closes the connections of a dead machine
-                await Lab.DoAsync("cut", node, cancellationToken);
-                await Lab.DoAsync("power-off", node, cancellationToken);
-            }
-        );
-
-    /// <summary>Powers off a machine. Its disk is kept for the next boot.</summary>
-    public async Task PowerOffAsync(string node, CancellationToken cancellationToken)
-    {
-        await Lab.DoAsync("power-off", node, cancellationToken);
-        // why: a connection that gets no response times out after 50 seconds, and testing that once is enough
-        (await FirewallAsync("-A", node, cancellationToken)).Succeeded();
-    }
-
-    /// <summary>Pauses the program, disconnects a machine, lets the program continue, and reconnects the machine after that time.</summary>
-    public async Task CutUnderAsync(
-        RunningProgram program,
-        string node,
-        TimeSpan time,
-        CancellationToken cancellationToken
-    )
-    {
-        await UnderAsync(program, () => Lab.DoAsync("cut", node, cancellationToken));
-        await Task.Delay(time, cancellationToken);
-        await Lab.DoAsync("heal", node, cancellationToken);
-    }
-
-    /// <summary>Powers on a machine.</summary>
-    public async Task PowerOnAsync(string node, CancellationToken cancellationToken)
-    {
-        // why it may fail: a machine that was silenced has no such rule
-        await FirewallAsync("-D", node, cancellationToken);
-        await Lab.DoAsync("power-on", node, cancellationToken);
-        await SharedLab.AwaitBootAsync(Lab, node, cancellationToken);
-        try
-        {
-            await Lab.Host(node).RunAsync(HostCommand.Shell("true"), cancellationToken);
-        }
-        catch (HostException exception) when (exception.IsUnreachable)
-        {
-            // The shared SSH connection from before the power cut can fail one command as it ends.
-        }
-    }
-
-    /// <summary>Cuts the power of the five machines, and boots them.</summary>
-    public async Task PowerCycleAsync(CancellationToken cancellationToken)
-    {
-        await Task.WhenAll(Lab.Nodes.Select(node => Lab.DoAsync("power-off", node, cancellationToken)));
-        await Task.WhenAll(Lab.Nodes.Select(node => PowerOnAsync(node, cancellationToken)));
-    }
-
     /// <summary>All actions in the plan of the only run, sorted by name.</summary>
     public async Task<IReadOnlyList<string>> ActionsAsync(Stage stage, CancellationToken cancellationToken)
     {
@@ -274,20 +213,6 @@ internal sealed class RealMachines : IAsyncDisposable
     /// <summary>Runs a shell script on a machine, and ignores its exit code.</summary>
     public async Task<string> ShellAsync(string node, string script, CancellationToken cancellationToken) =>
         (await Lab.Host(node).RunAsync(HostCommand.Shell(script), cancellationToken)).Output;
-
-    private static async Task UnderAsync(RunningProgram program, Func<Task> strike)
-    {
-        Signals.Send(program.Id, Signals.Stop);
-        await strike();
-        Signals.Send(program.Id, Signals.Continue);
-    }
-
-    private Task<ToolResult> FirewallAsync(string change, string node, CancellationToken cancellationToken)
-    {
-        var rule = $"{change} OUTPUT -d {Lab.Address(node)} -p tcp -j REJECT --reject-with tcp-reset";
-        var command = Lab.Inside(["iptables", "-w", .. rule.Split(' ')]);
-        return StockTools.RunAsync(command[0], command.Skip(1), cancellationToken: cancellationToken);
-    }
 
     // why: SSH control sockets are identified by address only, and other labs use the same addresses
     private RunningProgram Start(Stage stage, params string[] arguments) => Start(stage.Restore(arguments));
