@@ -8,6 +8,11 @@ internal sealed class BasketOperator(ApiServer server, string space)
     private const string FieldManager = "basket-operator";
     private static readonly string[] s_baskets = ["red-basket", "blue-basket"];
 
+    /// <summary>Whether an argument of <c>kubectl delete</c> names an object that a Basket owns, or its type.</summary>
+    public static bool SelectsOwned(string argument) =>
+        argument.Split(',').Any(type => type is "secrets" or "configmaps")
+        || s_baskets.Any(name => argument.Contains($"/{name}-", StringComparison.Ordinal));
+
     /// <summary>Gives each Basket a Secret, a ConfigMap and a status field that no upgrade writes again.</summary>
     public async Task CreateAsync()
     {

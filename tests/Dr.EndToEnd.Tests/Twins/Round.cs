@@ -11,6 +11,9 @@ internal sealed class Round(TwinClusters clusters, TwinApplication application, 
     // why: Dr takes an apply and a deletion within a second for one command, and dates a change when the service reads it
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
 
+    // why: each upgrade changes the Baskets, and Dr takes a deletion within 10 seconds of that for their operator's response
+    private static readonly TimeSpan s_operatorPause = TimeSpan.FromSeconds(11);
+
     private readonly Random _random = new(planned.Seed);
     private readonly List<string> _steps = [];
     private readonly List<string> _problems = [];
@@ -39,12 +42,13 @@ internal sealed class Round(TwinClusters clusters, TwinApplication application, 
         };
     }
 
-    private static Task PauseAsync() => Task.Delay(s_pause, TimeProvider.System, TestContext.Current.CancellationToken);
+    private static Task PauseAsync(TimeSpan time) =>
+        Task.Delay(time, TimeProvider.System, TestContext.Current.CancellationToken);
 
     private async Task DeleteAndRestoreAsync()
     {
-        await PauseAsync();
         var mistake = new MistakeCatalog(application.Protected, _random).Create(planned.Kind);
+        await PauseAsync(mistake.Arguments.Any(BasketOperator.SelectsOwned) ? s_operatorPause : s_pause);
         var (editsBefore, editsAfter) = (_random.Next(3) == 0, _random.Next(3) == 0);
         if (editsBefore)
         {
@@ -68,7 +72,7 @@ internal sealed class Round(TwinClusters clusters, TwinApplication application, 
             _steps.Add($"edit {await application.EditAsync(_random)}");
         }
 
-        await PauseAsync();
+        await PauseAsync(s_pause);
         var before = RestoreMoment.Text(TimeProvider.System.GetUtcNow());
         foreach (var mistake in mistakes)
         {
