@@ -169,7 +169,8 @@ internal sealed class MistakeSearch(Timeline timeline, int item, ObjectSelection
             {
                 if (Continues(root, edge))
                 {
-                    edge = root.Keeper == Keeper.Routine ? edge : root;
+                    // Routine deletions may never end, but Helm's old records are finite, and can take seconds to delete.
+                    edge = root is { Keeper: Keeper.Routine, Facts.Record: null } ? edge : root;
                     yield return root;
                 }
             }
@@ -207,10 +208,17 @@ internal sealed class MistakeSearch(Timeline timeline, int item, ObjectSelection
                     && (root.Last.Space is null || spaces.Contains(root.Last.Space));
             }
 
+            var areRecords = root.Facts.Record is { } record && record.Release == edge.Facts.Record?.Release;
+
             // A command may wait for one deletion to complete before it sends the next.
             return (isQuick && !isLate)
                 || (
-                    (isQuick || root.Keeper == Keeper.User || (isWeak && root.Keeper == Keeper.Controller))
+                    (
+                        isQuick
+                        || areRecords
+                        || root.Keeper == Keeper.User
+                        || (isWeak && root.Keeper == Keeper.Controller)
+                    )
                     && second.Time - (first.End ?? first.Start).Time <= Pause
                     && !timeline.HasUserChange(spaces, first.Order, second.Order)
                 );

@@ -195,6 +195,26 @@ public sealed class MistakeTests
         Assert.Equal([App], Restored(story.Undo(isWhole: false)));
     }
 
+    [Theory]
+    [InlineData(0.2)]
+    [InlineData(2)]
+    public void All_records_of_a_release_return_if_their_deletion_takes_seconds(double secondsForEach)
+    {
+        var story = new Story("namespace/shop");
+        var records = Enumerable
+            .Range(1, 20)
+            .Select(number => $"Secret/shop/sh.helm.release.v1.shop.v{number}")
+            .ToList();
+        records.ForEach(record => story.Record(record, record == records[^1] ? "deployed" : "superseded"));
+        story.Wait(60);
+
+        // kubectl deletes by name, so old records go both before and after the deployed one.
+        records.Sort(StringComparer.Ordinal);
+        records.ForEach(record => story.Delete(record).Wait(secondsForEach));
+
+        Assert.Equal(records, Restored(story.Undo()).Order(StringComparer.Ordinal));
+    }
+
     [Fact]
     public void Housekeeping_is_no_mistake_and_no_loss()
     {
