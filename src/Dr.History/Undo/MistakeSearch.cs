@@ -208,14 +208,12 @@ internal sealed class MistakeSearch(Timeline timeline, int item, ObjectSelection
                     && (root.Last.Space is null || spaces.Contains(root.Last.Space));
             }
 
-            var areRecords = root.Facts.Record is { } record && record.Release == edge.Facts.Record?.Release;
-
             // A command may wait for one deletion to complete before it sends the next.
             return (isQuick && !isLate)
                 || (
                     (
                         isQuick
-                        || areRecords
+                        || root.Facts.Record is not null
                         || root.Keeper == Keeper.User
                         || (isWeak && root.Keeper == Keeper.Controller)
                     )

@@ -206,13 +206,23 @@ public sealed class MistakeTests
             .Select(number => $"Secret/shop/sh.helm.release.v1.shop.v{number}")
             .ToList();
         records.ForEach(record => story.Record(record, record == records[^1] ? "deployed" : "superseded"));
-        story.Wait(60);
+        story.Create(App).Wait(60);
 
         // kubectl deletes by name, so old records go both before and after the deployed one.
         records.Sort(StringComparer.Ordinal);
         records.ForEach(record => story.Delete(record).Wait(secondsForEach));
+        story.Delete(App);
 
-        Assert.Equal(records, Restored(story.Undo()).Order(StringComparer.Ordinal));
+        Assert.Equal([App, .. records], Restored(story.Undo()).Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public void A_record_that_an_upgrade_pruned_seconds_before_a_mistake_stays_deleted()
+    {
+        var story = new Story("namespace/shop").Create(App).Record(Record, "superseded").Wait(60);
+        story.Delete(Record).Record($"{Record}0", "pending-upgrade").Record($"{Record}0", "deployed");
+
+        Assert.Equal([App], Restored(story.Wait(2).Delete(App).Undo()));
     }
 
     [Fact]
