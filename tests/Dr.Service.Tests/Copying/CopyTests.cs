@@ -39,6 +39,9 @@ public sealed class CopyTests : IDisposable
     public async Task The_service_copies_and_prunes_after_its_jobs_and_a_copy_that_is_down_fails_none_of_them()
     {
         await _fixture.BackupAsync(new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(-1)), Cancellation);
+        // Otherwise the service proves the old point, and may prune before the new one exists.
+        await _fixture.ProveAsync(ProofLevel.Opened, Cancellation);
+        await _fixture.ProveAsync(ProofLevel.Proven, Cancellation);
         await RunAsync(0, "copy", "production", "--to", "near");
         await using var service = await RunningService.StartAsync(_fixture.Programs, _fixture.Works);
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Dr.Application.Configuration;
 using Dr.Errors;
+using Dr.Service.Execution;
 using Dr.Service.Queues;
 using Dr.Service.Work;
 using Dr.Testing.CommandLine;
@@ -8,6 +9,8 @@ using Hangfire;
 using Hangfire.Common;
 using Hangfire.InMemory;
 using Hangfire.States;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Dr.Service.Tests.Running;
@@ -82,7 +85,17 @@ public sealed class QueueTests : IDisposable
                     "mend it"
                 )
         );
-        await using var service = await RunningService.StartAsync(_fixture, work);
+        // The reconciler gets another queue: at some moment after the start, it allows failed jobs to run again.
+        await using var service = await RunningService.StartAsync(
+            _fixture,
+            services =>
+                services
+                    .RemoveAll<IClusterJob>()
+                    .AddSingleton<IClusterJob>(work)
+                    .AddSingleton(provider =>
+                        ActivatorUtilities.CreateInstance<Reconciler>(provider, IdleQueue.Create())
+                    )
+        );
         var vain = new JobItem(keyless, JobKind.Check, DateTimeOffset.UtcNow);
 
         Assert.True(service.Get<JobQueue>().Add(vain));
