@@ -36,6 +36,12 @@ public sealed class PackagedRecoveryTests : IAsyncDisposable
         await readme.RunUntilAsync("dr-restore inventory");
         await release.AssertUpgradesAsync(60);
 
+        // The log of a restored database has a gap until its next backup ends.
+        await _site.EventuallyAsync(
+            "ssh",
+            "7",
+            "dr-restore get latest volumes:shop --table orders --at $(date -u +%FT%TZ)"
+        );
         await _site.KubectlAsync("create", "configmap", "later");
         await machine.Reader.RunAsync("sleep 20; systemctl stop dr-service");
         var second = await RebuildAsync();
