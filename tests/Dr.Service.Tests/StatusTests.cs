@@ -9,7 +9,6 @@ using Dr.Service.Tests.Pages;
 using Dr.Signing;
 using Dr.Testing.CommandLine;
 using Dr.Testing.Points;
-using Dr.Testing.Servers;
 
 namespace Dr.Service.Tests;
 
@@ -68,17 +67,7 @@ public sealed class StatusTests : IAsyncLifetime
         await File.AppendAllTextAsync(report, " ", Cancellation);
 
         await _page.StartAsync();
-        // why: the dispatcher's own first turn may overlap with this one
-        await Waiting.UntilAsync(
-            "both alerts are open",
-            Waiting.WaitTimeout,
-            async stop =>
-            {
-                await _page.Dispatcher.TurnAsync(stop);
-                return _page.Dispatcher.Memory.Open.Count >= 2;
-            },
-            Cancellation
-        );
+        await _page.Dispatcher.TurnAsync(Cancellation);
 
         Assert.Equal("attention drill.unreadable kit.outdated", await VerdictAsync());
         Assert.Equal(await VerdictAsync(), await ApiVerdictAsync());
@@ -105,16 +94,7 @@ public sealed class StatusTests : IAsyncLifetime
         await new ProofLog(points.Layout, []).AppendAsync(points.Store, proof, points.SigningKey, Cancellation);
 
         await _page.StartAsync();
-        await Waiting.UntilAsync(
-            "the alert is open",
-            Waiting.WaitTimeout,
-            async stop =>
-            {
-                await _page.Dispatcher.TurnAsync(stop);
-                return _page.Dispatcher.Memory.Open.Count > 0;
-            },
-            Cancellation
-        );
+        await _page.Dispatcher.TurnAsync(Cancellation);
 
         var alert = Assert.Single(_page.Dispatcher.Memory.Open.Values).Alert;
         Assert.Equal(("proof.database-unchecked", "the remedy"), (alert.Code, alert.Hint));

@@ -44,6 +44,9 @@ internal sealed class AlertDispatcher(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite }
     );
 
+    // Of two overlapping changes, the later one would discard the updates that the other took from the queue.
+    private readonly SemaphoreSlim _changing = new(1);
+
     private volatile AlertState _memory = new();
 
     /// <summary>The state after the last cycle.</summary>
@@ -151,6 +154,12 @@ internal sealed class AlertDispatcher(
         await ChangeAsync(Task.FromResult, CancellationToken.None);
     }
 
+    public override void Dispose()
+    {
+        base.Dispose();
+        _changing.Dispose();
+    }
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         await using var timer = clock.CreateTimer(_ => _wake.Writer.TryWrite(true), null, s_every, s_every);
@@ -193,9 +202,17 @@ internal sealed class AlertDispatcher(
 
     private async Task ChangeAsync(Func<AlertState, Task<AlertState>> change, CancellationToken cancellationToken)
     {
-        _memory = await ledger.ChangeAsync(memory => change(TakeNotes(memory)), cancellationToken) ?? _memory;
-        Alert[] problems = ledger.Problem is { } problem ? [problem] : [];
-        _notes.Enqueue(memory => memory.With(LedgerSource, clock.GetUtcNow(), problems));
+        await _changing.WaitAsync(cancellationToken);
+        try
+        {
+            _memory = await ledger.ChangeAsync(memory => change(TakeNotes(memory)), cancellationToken) ?? _memory;
+            Alert[] problems = ledger.Problem is { } problem ? [problem] : [];
+            _notes.Enqueue(memory => memory.With(LedgerSource, clock.GetUtcNow(), problems));
+        }
+        finally
+        {
+            _changing.Release();
+        }
     }
 
     private AlertState TakeNotes(AlertState memory)

@@ -65,6 +65,26 @@ public sealed class DeliveryTests : IDisposable
     }
 
     [Fact]
+    public async Task A_cycle_that_begins_during_a_delivery_loses_no_alert()
+    {
+        await _fixture.GoodNightAsync();
+        _fixture.End(JobKind.Backup, ErrorCode.Failed);
+        await _fixture.PassAsync(TimeSpan.FromMinutes(15));
+        using var end = new CancellationTokenSource();
+        _fixture.Chat.IsSilent = true;
+        var first = _fixture.Dispatcher.TurnAsync(end.Token);
+        _fixture.Chat.IsSilent = false;
+
+        _fixture.End(JobKind.Check, ErrorCode.Failed);
+        var second = _fixture.Dispatcher.TurnAsync(CancellationToken.None);
+        await end.CancelAsync();
+        await Task.WhenAll(first, second);
+        await _fixture.PassAsync(AlertFixture.Hour);
+
+        Assert.Equal(["+work.backup-failed", "+work.check-failed"], _fixture.Chat.Received);
+    }
+
+    [Fact]
     public async Task The_heartbeat_is_sent_once_after_each_good_night_only()
     {
         await _fixture.GoodNightAsync();
