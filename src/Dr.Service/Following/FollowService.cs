@@ -136,13 +136,8 @@ internal sealed class FollowService(
         );
         return new(StreamIndex.Source, null, feed, cluster.Continuous!);
 
-        void RequestCapture(string space)
-        {
-            if (schedule.PauseOf(cluster.Name) is null)
-            {
-                queue.RunNow(cluster.Name, JobKind.Volumes, space);
-            }
-        }
+        bool RequestCapture(string space) =>
+            schedule.PauseOf(cluster.Name) is null && queue.RunNow(cluster.Name, JobKind.Volumes, space);
     }
 
     private void RequestPoint(ClusterName cluster)

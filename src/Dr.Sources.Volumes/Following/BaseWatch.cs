@@ -11,13 +11,7 @@ internal sealed class BaseWatch(SourceContext context, string space)
 {
     private const int MaxRead = 3;
 
-    // Doubles with each recent request, so that constant gaps or a failing backup do not keep the nodes busy.
-    private static readonly TimeSpan s_firstWait = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan s_longestWait = TimeSpan.FromHours(1);
-    private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(30);
-
-    private DateTimeOffset _requestedAt;
-    private TimeSpan _wait;
+    private readonly CaptureRequests _requests = new(context.Clock, () => context.Jobs!.Enqueue(space));
 
     /// <summary>Returns only by cancellation.</summary>
     public async Task RunAsync(Func<LogWriter> writer, Func<bool> isRunning, CancellationToken cancellationToken)
@@ -30,13 +24,13 @@ internal sealed class BaseWatch(SourceContext context, string space)
                 pause = new[]
                 {
                     pause + ((context.Clock.GetUtcNow() - last.Chain.Time).Duration() / 20),
-                    s_longestPause,
+                    CaptureRequests.LongestPause,
                 }.Min();
                 try
                 {
                     if (!await TryCoverAsync(log, last, cancellationToken) && isRunning())
                     {
-                        Request();
+                        _requests.RequestIfDue();
                     }
                 }
                 catch (DrException)
@@ -72,16 +66,5 @@ internal sealed class BaseWatch(SourceContext context, string space)
         }
 
         return false;
-    }
-
-    private void Request()
-    {
-        var since = (context.Clock.GetUtcNow() - _requestedAt).Duration();
-        if (since >= _wait)
-        {
-            _wait = since > 2 * (_wait + s_longestPause) ? s_firstWait : new[] { 2 * _wait, s_longestWait }.Min();
-            _requestedAt = context.Clock.GetUtcNow();
-            context.Jobs!.Enqueue(space);
-        }
     }
 }
