@@ -16,6 +16,8 @@ public sealed class LogStoreTests(SharedApiServer servers) : LogSite(servers)
     public async Task The_predicted_restore_time_includes_the_stored_WAL_at_the_rate_of_the_proof()
     {
         await using var server = await StartFollowedAsync();
+        // With checksums, a vacuum logs every page again, which doubles the WAL.
+        await SqlAsync(server, "ALTER TABLE item SET (autovacuum_enabled = false)");
         await SqlAsync(server, string.Join(';', Enumerable.Repeat(Load, 4)));
         await CatchUpAsync();
         await KillServiceAsync();
