@@ -12,7 +12,7 @@ internal sealed class CaptureRequests(TimeProvider clock, Func<bool> tryEnqueue)
 
     private DateTimeOffset _requestedAt;
 
-    // Doubles with each recent request that queued a backup.
+    // Doubles with each recent request that queues a backup or finds one queued.
     private TimeSpan _wait;
 
     public void RequestIfDue()
