@@ -58,6 +58,8 @@ internal static class JsonResults
         ("release", Nested<ReleaseCommand>("Released")),
         ("restore", typeof(RestoreReport)),
         ("restore --dry-run", typeof(RestorePlan)),
+        ("rollback", typeof(RestoreReport)),
+        ("rollback --dry-run", typeof(RestorePlan)),
         ("run", typeof(RestoreReport)),
         ("show", typeof(PointView)),
         ("status", Nested<StatusCommand>("StatusReport")),

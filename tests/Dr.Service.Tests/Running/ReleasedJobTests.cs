@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Dr.Application.Configuration;
 using Dr.Service.Queues;
 using Dr.Service.Scheduling;
@@ -28,8 +29,10 @@ public sealed class ReleasedJobTests
         Assert.Equal(typeof(FallsDueJob), Type.GetType(stored));
     }
 
-    [Fact]
-    public void A_job_in_the_form_that_Hangfire_stores_loads()
+    [Theory]
+    [InlineData("DoAsync", "Backup")]
+    [InlineData("DoPartAsync", "Volumes", "shop")]
+    public void A_job_in_the_form_that_Hangfire_stores_loads(string method, string kind, params string[] part)
     {
         using var services = new ServiceCollection()
             .AddLogging()
@@ -42,28 +45,31 @@ public sealed class ReleasedJobTests
             "System.String",
             "System.String",
             "System.DateTimeOffset",
+            .. part.Select(_ => "System.String"),
             "System.Threading.CancellationToken",
         ];
+        string[] values = [kind, "production", "1970-01-01T00:00:00+00:00", .. part];
         const string CoreLibrary =
             "System.Private.CoreLib, Version=10.0.0.0, Culture=neutral, PublicKeyToken=7cec85d7bea7798e";
         var stored = new InvocationData(
             "Dr.Service.Queues.WorkJob, dr-service, Version=0.1.0.0, Culture=neutral, PublicKeyToken=null",
-            "DoAsync",
+            method,
             $"[{string.Join(',', parameters.Select(name => $"\"{name}, {CoreLibrary}\""))}]",
-            """["\"Backup\"","\"production\"","\"1970-01-01T00:00:00+00:00\"",null]""",
+            JsonSerializer.Serialize<string?[]>([.. values.Select(value => $"\"{value}\""), null]),
             "captures"
         );
 
         var job = stored.DeserializeJob();
 
-        Assert.Equal((typeof(WorkJob), "DoAsync"), (job.Type, job.Method.Name));
-        Assert.Equal<object>(["Backup", "production", DateTimeOffset.UnixEpoch], job.Args.Take(3));
+        Assert.Equal((typeof(WorkJob), method), (job.Type, job.Method.Name));
+        Assert.Equal<object>([kind, "production", DateTimeOffset.UnixEpoch, .. part], job.Args.SkipLast(1));
     }
 
     /// <summary>The kind is a trigger name in Quartz and a job argument in Hangfire.</summary>
     [Theory]
     [InlineData("Backup", "captures")]
     [InlineData("Check", "captures")]
+    [InlineData("Volumes", "captures")]
     [InlineData("Verify", "points")]
     [InlineData("Prune", "points")]
     [InlineData("Prove", "proofs")]

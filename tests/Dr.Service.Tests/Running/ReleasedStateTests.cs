@@ -45,6 +45,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData(Release.First)]
     [InlineData(Release.Second)]
     [InlineData(Release.Third)]
+    [InlineData(Release.Fifth)]
     public async Task The_alert_memory_is_read_whole(string release)
     {
         await CopyStateAsync(release);
@@ -63,6 +64,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData(Release.First)]
     [InlineData(Release.Second)]
     [InlineData(Release.Third)]
+    [InlineData(Release.Fifth)]
     public async Task The_plans_and_journals_of_runs_are_read_whole(string release)
     {
         await CopyStateAsync(release);
@@ -83,6 +85,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData(Release.First)]
     [InlineData(Release.Second)]
     [InlineData(Release.Third)]
+    [InlineData(Release.Fifth)]
     public async Task The_reports_of_finished_runs_are_read_whole(string release)
     {
         await CopyStateAsync(release);

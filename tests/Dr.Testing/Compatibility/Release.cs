@@ -17,6 +17,9 @@ public static class Release
     /// <summary>The release that added databases on volumes, RKE2 and k3s.</summary>
     public const string Fourth = "fb845c2f";
 
+    /// <summary>The release that added captures, the logs of databases and rollbacks.</summary>
+    public const string Fifth = "386cf6da";
+
     private static readonly string s_folder = Path.Combine(Lab.Root, "tests", "released");
     private static readonly Lock s_recording = new();
 
