@@ -210,5 +210,34 @@ public sealed class SessionTests : IAsyncLifetime
         Assert.Equal($"{Path.GetFileName(path)} dr-node.recent", await _node.ShellAsync("ls node | xargs"));
     }
 
+    [Fact]
+    public async Task A_sent_program_runs_although_a_descriptor_of_its_transfer_is_still_open()
+    {
+        var folder = _node.PathOf("sent");
+        await using var content = new InheritedTransfer("#!/bin/sh\n"u8.ToArray(), folder);
+        var program = new SentProgram("program", _ => content) { MissingHint = _ => "" };
+
+        var path = await program.InstallAsync(_node.Program.Host, folder, Cancellation);
+
+        Assert.NotNull(content.Holder);
+        Assert.Equal("ran", await _node.ShellAsync($"{path} && echo ran; kill {content.Holder}"));
+    }
+
     public ValueTask DisposeAsync() => _node.DisposeAsync();
+
+    /// <summary>Gives another process a descriptor of the file that it is copied to, as a concurrent fork does.</summary>
+    private sealed class InheritedTransfer(byte[] content, string folder) : MemoryStream(content)
+    {
+        public string? Holder { get; private set; }
+
+        public override async Task CopyToAsync(Stream destination, int bufferSize, CancellationToken cancellationToken)
+        {
+            var hold = HostCommand.Shell(
+                """exec 3>>"$1"; sleep 600 </dev/null >/dev/null 2>&1 & echo $!""",
+                Directory.GetFiles(folder).Single()
+            );
+            Holder = (await new LocalHost("node", TimeProvider.System).RunAsync(hold, cancellationToken)).Output.Trim();
+            await base.CopyToAsync(destination, bufferSize, cancellationToken);
+        }
+    }
 }

@@ -68,6 +68,7 @@ public static class StoredTools
                             null,
                             cancellationToken
                         ),
+                    environment.Clock,
                     cancellationToken
                 );
             }

@@ -35,7 +35,12 @@ public sealed class ToolFolder(ProofOptions options)
     /// <summary>Replaces all programs together, and only after each has its digest.</summary>
     /// <param name="open">Gives a program, compressed with gzip.</param>
     /// <exception cref="DrException">A program differs from its digest, or cannot be written.</exception>
-    public async Task InstallAsync(ToolSet set, Func<Tool, Task<Stream>> open, CancellationToken cancellationToken)
+    public async Task InstallAsync(
+        ToolSet set,
+        Func<Tool, Task<Stream>> open,
+        TimeProvider clock,
+        CancellationToken cancellationToken
+    )
     {
         var staging = $"{Folder}.new-{Environment.ProcessId}-{Environment.CurrentManagedThreadId}";
         try
@@ -45,6 +50,10 @@ public sealed class ToolFolder(ProofOptions options)
                 await UnpackAsync(tool, await open(tool), PathIn(staging, tool), cancellationToken);
             }
 
+            await new HostFiles(new LocalHost("this machine", clock)).MakeExecutableAsync(
+                [.. set.Programs.Select(tool => PathIn(staging, tool))],
+                cancellationToken
+            );
             await File.WriteAllBytesAsync(Path.Combine(staging, Record), DrJson.ToBytes(set), cancellationToken);
             Remove(Folder);
             Directory.Move(staging, Folder);
@@ -93,18 +102,14 @@ public sealed class ToolFolder(ProofOptions options)
             {
                 await file.WriteAsync(buffer.AsMemory(0, count), cancellationToken);
             }
-
-            file.Flush(flushToDisk: true);
         }
 
-        File.SetUnixFileMode(
-            path,
-            DigestOf(path) == tool.Sha256
-                ? Private
-                : throw new IntegrityException(
-                    $"will not use the copy of {tool.Name}: it does not have the recorded digest",
-                    "run `dr-service tools fetch`"
-                )
-        );
+        if (DigestOf(path) != tool.Sha256)
+        {
+            throw new IntegrityException(
+                $"will not use the copy of {tool.Name}: it does not have the recorded digest",
+                "run `dr-service tools fetch`"
+            );
+        }
     }
 }

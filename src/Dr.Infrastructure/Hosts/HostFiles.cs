@@ -16,6 +16,15 @@ public sealed class HostFiles(IHost host)
     // why: -T refuses to move into a folder that is there; sync makes the new name survive a power cut
     private const string RenameScript = """mv -T -- "$1" "$2" && { sync "$(dirname "$2")" 2>/dev/null || sync; }""";
 
+    private const string ExecutableScript = """
+        set -e; umask 077; trap 'rm -f -- "$file.copy"' EXIT
+        for file; do
+          cp -- "$file" "$file.copy"; chmod 700 "$file.copy"
+          sync "$file.copy" 2>/dev/null || sync
+          mv -f -- "$file.copy" "$file"
+        done
+        """;
+
     private const string MountedScript = """
         if [ -L "$1" ] || mountpoint -q "$1"; then exit 0; fi
         path=$(readlink -m -- "$1")
@@ -100,6 +109,18 @@ public sealed class HostFiles(IHost host)
     /// <summary>Atomically renames a file or folder within one file system. The new name must be free, or an empty folder.</summary>
     public Task RenameAsync(string from, string to, CancellationToken cancellationToken) =>
         host.RequireAsync($"rename {from} to {to}", HostCommand.Syncing(RenameScript, from, to), cancellationToken);
+
+    /// <summary>Turns files that Dr has written into programs that their owner can run at once.</summary>
+    /// <remarks>
+    /// Linux does not run a file that is open for writing ("Text file busy"). A process that another thread starts inherits all of Dr's
+    /// descriptors until its exec, which can be after Dr has closed the file. Each file is therefore replaced by a copy that Dr never opened.
+    /// </remarks>
+    public Task MakeExecutableAsync(IReadOnlyList<string> paths, CancellationToken cancellationToken) =>
+        host.RequireAsync(
+            $"make {string.Join(", ", paths)} executable",
+            HostCommand.Syncing(ExecutableScript, paths),
+            cancellationToken
+        );
 
     /// <summary>Removes a file or a folder recursively, if it exists.</summary>
     public Task RemoveAsync(string path, CancellationToken cancellationToken) =>

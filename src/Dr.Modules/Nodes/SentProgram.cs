@@ -15,7 +15,7 @@ public sealed record SentProgram(string Name, Func<string, Stream?> Open)
         [ ! -x "$1/$2" ] || sha256sum <"$1/$2"
         """;
 
-    private const string StartScript = """chmod 700 "$2" && "$2" version && mv -f "$2" "$1" """;
+    private const string StartScript = """ "$2" version && mv -f "$2" "$1" """;
 
     /// <summary>A script that first removes what earlier runs have left. <c>$1</c> is the folder, and <c>$2</c> the name.</summary>
     public string Cleanup { get; init; } = "";
@@ -56,11 +56,13 @@ public sealed record SentProgram(string Name, Func<string, Stream?> Open)
     {
         // Another instance may be sending it at the same time.
         var sent = $"{path}-new.{Path.GetRandomFileName()}";
+        var files = new HostFiles(host);
         await host.PutAsync(sent, content, cancellationToken);
+        await files.MakeExecutableAsync([sent], cancellationToken);
         var result = await host.RunAsync(HostCommand.Shell(StartScript, path, sent), cancellationToken);
         if (!result.Succeeded)
         {
-            await new HostFiles(host).RemoveAsync(sent, cancellationToken);
+            await files.RemoveAsync(sent, cancellationToken);
             throw new HostException(
                 $"cannot run {path} on {host.Name}: {result.LastLine}",
                 $"check that {Path.GetDirectoryName(path)} is not mounted noexec, and that the program is static or the node has its C library"

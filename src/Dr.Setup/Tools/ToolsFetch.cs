@@ -84,6 +84,7 @@ public sealed class ToolsFetch(DrConfiguration configuration, ClusterOptions clu
         await folder.InstallAsync(
             set,
             tool => Task.FromResult<Stream>(new MemoryStream(packed[tool.Name])),
+            environment.Clock,
             cancellationToken
         );
         await StoreAsync(set, packed, key, cancellationToken);

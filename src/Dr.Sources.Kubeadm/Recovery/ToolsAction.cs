@@ -9,7 +9,7 @@ namespace Dr.Sources.Kubeadm.Recovery;
 /// <summary>Installs the stock tool that restores the snapshot, and checks it before anything is stopped.</summary>
 internal sealed class ToolsAction(KubeadmSession session, string etcdVersion) : IStepAction
 {
-    private const string HelpScript = """chmod 700 "$1" && ETCDCTL_API=3 "$1" snapshot restore --help""";
+    private const string HelpScript = """ETCDCTL_API=3 "$1" snapshot restore --help""";
 
     private static readonly string s_extractScript = EmbeddedScript.Read(typeof(ToolsAction), "extract-etcdutl.sh");
 
@@ -37,6 +37,7 @@ internal sealed class ToolsAction(KubeadmSession session, string etcdVersion) : 
             await host.PutAsync(target, file, cancellationToken);
         }
 
+        await new HostFiles(host).MakeExecutableAsync([target], cancellationToken);
         var help = await host.RunAsync(HostCommand.Shell(HelpScript, target), cancellationToken);
         var needed = EtcdToolFacts.InImage(etcdVersion, target).CanBump ? "--bump-revision" : "--data-dir";
         return help.Succeeded && (help.Output + help.Error).Contains(needed, StringComparison.Ordinal)

@@ -8,7 +8,6 @@ namespace Dr.Sources.Volumes.Images;
 internal sealed class ImageWrappers(ImageRoot image, string server, string folder)
 {
     private const int MaxDirectories = 100;
-    private const UnixFileMode Executable = UnixFileMode.UserRead | UnixFileMode.UserExecute;
 
     // Libraries have the paths of their data compiled in. Each variable overrides one, with the directory that has such an entry.
     private static readonly (string Name, string Entry)[] s_dataVariables =
@@ -70,12 +69,15 @@ internal sealed class ImageWrappers(ImageRoot image, string server, string folde
         }
     }
 
+    /// <summary>The last step, after all scripts are written.</summary>
+    /// <param name="host">This machine.</param>
+    public Task MakeExecutableAsync(IHost host, CancellationToken cancellationToken) =>
+        new HostFiles(host).MakeExecutableAsync(Directory.GetFiles(Bin), cancellationToken);
+
     private void WriteScript(string name, string[] command)
     {
         var words = string.Join(' ', command.Select(SshCommandLine.Quote));
-        var script = Path.Join(Bin, name);
-        File.WriteAllText(script, $"#!/bin/sh\nexport {Exports}\nexec {words} \"$@\"\n");
-        File.SetUnixFileMode(script, Executable);
+        File.WriteAllText(Path.Join(Bin, name), $"#!/bin/sh\nexport {Exports}\nexec {words} \"$@\"\n");
     }
 
     private string[] CommandOf(string program)

@@ -37,7 +37,7 @@ internal sealed class OwnPrograms(PointRepositories repositories, Sandbox sandbo
                     await ProbeAsync(await UnpackAsync(database, cancellationToken), cancellationToken)
                 );
             }
-            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or HostException)
             {
                 _restored = (programs, new(null, "its own programs could not be restored", exception.Message));
             }
@@ -72,6 +72,7 @@ internal sealed class OwnPrograms(PointRepositories repositories, Sandbox sandbo
         var name = check.ServerNameOf(Path.GetFileName(programs.Server));
         wrappers.Write(check.Tools, name);
         wrappers.AddClients(database.Engine.Client?.Tools ?? []);
+        await wrappers.MakeExecutableAsync(sandbox.Host, cancellationToken);
         await RunAsync(ShareScript, folder, cancellationToken);
         var server = Path.Join(wrappers.Bin, name);
         return new(server, ConfinedPrograms.In(wrappers.Bin) with { AreUntrusted = true })

@@ -45,6 +45,7 @@ public sealed class ImageTests : IDisposable
         var wrappers = new ImageWrappers(new ImageRoot($"{_folder}/image/root"), "/usr/bin/server", $"{_folder}/image");
 
         wrappers.Write([]);
+        await wrappers.MakeExecutableAsync(new LocalHost("here", TimeProvider.System), Cancellation);
 
         await ShellAsync("chmod -R a+rX image work");
         var folder = new ConfinedFolder($"{_folder}/work", ConfinedPrograms.In(wrappers.Bin), TimeProvider.System);

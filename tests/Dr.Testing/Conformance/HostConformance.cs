@@ -76,6 +76,21 @@ public abstract class HostConformance
     }
 
     [Fact]
+    public async Task A_new_program_runs_although_another_process_has_its_file_open_for_writing()
+    {
+        var path = $"{Target.Folder}/program";
+        await Target.Host.PutAsync(path, new MemoryStream("#!/bin/sh\necho ran\n"u8.ToArray()), Cancellation);
+        var hold = HostCommand.Shell("""exec 3>>"$1"; sleep 600 </dev/null >/dev/null 2>&1 & echo $!""", path);
+        var holder = (await Target.Host.RunAsync(hold, Cancellation)).Output.Trim();
+
+        await Files.MakeExecutableAsync([path], Cancellation);
+        var result = await Target.Host.RunAsync(HostCommand.Shell(""" "$1"; kill "$2" """, path, holder), Cancellation);
+
+        Assert.Equal(new HostResult(0, "ran\n", ""), result);
+        Assert.Equal(["program"], await Files.ListAsync(Target.Folder, Cancellation));
+    }
+
+    [Fact]
     public async Task A_put_that_fails_half_way_keeps_the_previous_file()
     {
         var path = $"{Target.Folder}/file";
