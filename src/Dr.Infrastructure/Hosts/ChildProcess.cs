@@ -17,6 +17,12 @@ public sealed class ChildProcess(IReadOnlyList<string> arguments, TimeProvider c
     /// <summary>Standard input. If the stream fails, the process is killed and the error is rethrown.</summary>
     public Stream Input { get; init; } = Stream.Null;
 
+    /// <summary>If set, the process gets no input until it prints this character on stderr. It then gets an empty line, and <see cref="Input"/>.</summary>
+    public char? Prompt { get; init; }
+
+    /// <summary>Whether the <see cref="Prompt"/> was answered. If not, nothing was read from <see cref="Input"/>.</summary>
+    public bool IsAnswered { get; private set; }
+
     /// <inheritdoc cref="HostCommand.Grace"/>
     public TimeSpan? Grace { get; init; }
 
@@ -46,14 +52,18 @@ public sealed class ChildProcess(IReadOnlyList<string> arguments, TimeProvider c
         using var late = new CancellationTokenSource(Timeout, clock);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, late.Token);
         var output = new BoundedText(OutputLimit);
-        var error = new BoundedText(OutputLimit);
+        var error = new BoundedText(OutputLimit, Prompt);
         var results = Output is null
             ? output.ReadAsync(process.StandardOutput.BaseStream)
             : process.StandardOutput.BaseStream.CopyToAsync(Output, stop.Token);
         var complaints = error.ReadAsync(process.StandardError.BaseStream);
         try
         {
-            await FeedAsync(process, stop.Token);
+            if (Prompt is null || await AnswerAsync(process, error.Prompted, stop.Token))
+            {
+                await FeedAsync(process, stop.Token);
+            }
+
             // The output is parsed, so wait for all of it, however slow this machine is.
             await results.WaitAsync(stop.Token);
             await process.WaitForExitAsync(stop.Token);
@@ -102,6 +112,17 @@ public sealed class ChildProcess(IReadOnlyList<string> arguments, TimeProvider c
         }
 
         return Process.Start(start)!;
+    }
+
+    /// <returns>False if the process has exited instead.</returns>
+    private async Task<bool> AnswerAsync(Process process, Task prompted, CancellationToken cancellationToken)
+    {
+        await Task.WhenAny(prompted, process.WaitForExitAsync(cancellationToken));
+        cancellationToken.ThrowIfCancellationRequested();
+        IsAnswered =
+            prompted.IsCompleted
+            && await TryAsync(() => process.StandardInput.BaseStream.WriteAsync("\n"u8.ToArray(), cancellationToken));
+        return IsAnswered;
     }
 
     private async Task FeedAsync(Process process, CancellationToken cancellationToken)

@@ -48,9 +48,10 @@ public sealed record HostCommand(IReadOnlyList<string> Arguments)
             Timeout = s_sync,
         };
 
-    internal ChildProcess AsChild(IReadOnlyList<string> arguments, TimeProvider clock) =>
+    internal ChildProcess AsChild(IReadOnlyList<string> arguments, TimeProvider clock, char? prompt = null) =>
         new(arguments, clock)
         {
+            Prompt = prompt,
             Input = Pipes?.Input ?? new MemoryStream(Encoding.UTF8.GetBytes(Input)),
             Output = Pipes?.Output,
             OutputLimit = OutputLimit,

@@ -9,9 +9,12 @@ public sealed class SshCommandLine(string name, SshAccess access, string program
 {
     // PATH is extended because sudo on RHEL and SUSE omits /usr/local, and non-root logins have no sbin.
     // $$ is the wrapper even inside $(…); field 5 of stat is the process group. 255 is ssh's own exit code for a failure.
+    // The command starts only when Dr has answered the first mark with a line. Until then, Dr knows that it can safely try again.
     private const string Wrapper = """
         LC_ALL=C; PATH=$PATH:/usr/sbin:/sbin:/usr/local/sbin:/usr/local/bin; export LC_ALL PATH
-        printf '\001\n'; printf '\001%s\n' "$(read -r s </proc/$$/stat; set -- ${s##*) }; echo "$3")" >&2
+        printf '\001%s\n' "$(read -r s </proc/$$/stat; set -- ${s##*) }; echo "$3")" >&2
+        read -r s || exit 255
+        printf '\001\n'
         command -v "$1" >/dev/null 2>&1 || { printf '\001%s\n' absent >&2; exit 127; }
         "$@"; c=$?; [ $c -ne 255 ] || c=254; exit $c
         """;

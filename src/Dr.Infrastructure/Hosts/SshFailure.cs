@@ -38,6 +38,16 @@ public static class SshFailure
         (Nameless, "check the address in the inventory; if DNS is down, use IP addresses"),
     ];
 
+    // OpenSSH's mux.c reports with these words that the master of a shared connection is gone.
+    private static readonly string[] s_sharing = ["mux_client", "muxclient", "control master", "Shared connection to"];
+
+    /// <summary>
+    /// Whether the shared connection has ended, so that a new one may succeed. If it ends after the session was opened, ssh prints nothing.
+    /// </summary>
+    public static bool IsOfSharing(HostResult result) =>
+        string.IsNullOrWhiteSpace(result.Error)
+        || s_sharing.Any(words => result.LastLine.Contains(words, StringComparison.Ordinal));
+
     public static HostException Of(string name, SshAccess access, HostResult result)
     {
         var (expected, hint) = s_known.FirstOrDefault(known =>

@@ -11,8 +11,8 @@ namespace Dr.Infrastructure.Hosts;
 /// Dr leaves nothing there except the files that it puts.
 /// </summary>
 /// <remarks>
-/// If the connection breaks, the command fails here but may keep running there. Exit code 255 of a command arrives as 254. There is no
-/// terminal: any prompt (a passphrase, an unknown host key, sudo's password) fails with a hint.
+/// If the connection breaks, the command fails here but may keep running there. One that had not started is tried again. Exit code 255 of a
+/// command arrives as 254. There is no terminal: any prompt (a passphrase, an unknown host key, sudo's password) fails with a hint.
 /// </remarks>
 internal sealed partial class SshHost(string name, SshAccess access, TimeProvider clock, string program = "ssh") : IHost
 {
@@ -58,7 +58,7 @@ internal sealed partial class SshHost(string name, SshAccess access, TimeProvide
     {
         var marked = command with { OutputLimit = command.OutputLimit + MarkSize };
         var isAlone = command.IsLongLived || command is { Forward: not null, ForwardsLittle: false };
-        var child = marked.AsChild(_line.Of(command.Arguments, command.Forward, isAlone), clock);
+        var child = marked.AsChild(_line.Of(command.Arguments, command.Forward, isAlone), clock, Mark);
         try
         {
             var result = await RunAsync(child, cancellationToken) ?? throw command.Late(name);
@@ -85,6 +85,7 @@ internal sealed partial class SshHost(string name, SshAccess access, TimeProvide
             await using var hashed = new CryptoStream(content, sha, CryptoStreamMode.Read, leaveOpen: true);
             var child = new ChildProcess(_line.Of(HostCommand.Syncing(PutScript, path).Arguments), clock)
             {
+                Prompt = Mark,
                 Input = hashed,
                 Timeout = s_putLimit,
             };
@@ -142,10 +143,15 @@ internal sealed partial class SshHost(string name, SshAccess access, TimeProvide
         try
         {
             var result = await child.RunAsync(EndThereAsync, cancellationToken);
+            if (result is { ExitCode: SshFailed } && !child.IsAnswered && SshFailure.IsOfSharing(WithoutMarks(result)))
+            {
+                result = await child.RunAsync(EndThereAsync, cancellationToken);
+            }
+
             return result switch
             {
                 null => null,
-                { ExitCode: not 0 } when !result.Error.Contains(Mark) => throw SshFailure.Of(name, access, result),
+                not null when !child.IsAnswered => throw SshFailure.Of(name, access, WithoutMarks(result)),
                 { ExitCode: SshFailed } => throw new HostException(
                     $"the connection to {name} broke while a command ran there: {WithoutMarks(result).LastLine}",
                     "check that the host is up and reachable, then resume"
@@ -166,20 +172,13 @@ internal sealed partial class SshHost(string name, SshAccess access, TimeProvide
         }
     }
 
-    // Killing the local ssh would leave the command running on the host, even if it has not started there yet.
+    // Killing the local ssh would leave the command running on the host. If its group is unknown, it has not started, and never will.
     private async Task EndThereAsync(Func<string> error)
     {
-        var poll = new Poll(clock, s_ending, TimeSpan.FromMilliseconds(50));
-        if (
-            await poll.UntilAsync(
-                () => Task.FromResult(GroupOf(error())),
-                group => group is not null,
-                CancellationToken.None
-            ) is
-            { } known
-        )
+        if (GroupOf(error()) is { } group)
         {
-            await new ChildProcess(_line.Ending(known), clock) { Timeout = s_ending }.RunAsync(CancellationToken.None);
+            var kill = new ChildProcess(_line.Ending(group), clock) { Prompt = Mark, Timeout = s_ending };
+            await kill.RunAsync(CancellationToken.None);
         }
     }
 

@@ -52,7 +52,7 @@ public sealed class SshCommandLineTests
         string[] there = ["/usr/bin/env", "PATH=/sbin:/bin:/usr/sbin:/usr/bin", "/bin/sh", "-c", remote];
 
         var output = await new LocalHost("node1", TimeProvider.System).RunAsync(
-            new HostCommand(there),
+            new HostCommand(there) { Input = "\n" },
             TestContext.Current.CancellationToken
         );
 

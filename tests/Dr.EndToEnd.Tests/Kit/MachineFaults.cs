@@ -1,4 +1,3 @@
-using Dr.Infrastructure.Hosts;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
@@ -60,14 +59,6 @@ internal static class MachineFaults
         await machines.FirewallAsync("-D", node, cancellationToken);
         await machines.Lab.DoAsync("power-on", node, cancellationToken);
         await SharedLab.AwaitBootAsync(machines.Lab, node, cancellationToken);
-        try
-        {
-            await machines.Lab.Host(node).RunAsync(HostCommand.Shell("true"), cancellationToken);
-        }
-        catch (HostException exception) when (exception.IsUnreachable)
-        {
-            // The shared SSH connection from before the power cut can fail one command as it ends.
-        }
     }
 
     /// <summary>Cuts the power of the five machines, and boots them.</summary>

@@ -24,6 +24,15 @@ public sealed class SshFailureTests
     }
 
     [Theory]
+    [InlineData("", true)]
+    [InlineData("mm_send_fd: sendmsg(2): Broken pipe\nmux_client_request_session: send fds failed", true)]
+    [InlineData("Failed to connect to new control master", true)]
+    [InlineData("mux_client_request_session: read from master failed\nssh: connect to host h: timed out", false)]
+    [InlineData("root@h: Permission denied (publickey).", false)]
+    public void Only_a_failure_of_the_shared_connection_is_worth_another_attempt(string output, bool expected) =>
+        Assert.Equal(expected, SshFailure.IsOfSharing(new HostResult(255, "", output)));
+
+    [Theory]
     [InlineData("root@h: Permission denied (publickey).")]
     [InlineData("ssh: connect to host 10.0.0.1 port 2222: Connection refused")]
     public void The_suggested_manual_command_uses_the_same_login(string output)

@@ -56,6 +56,38 @@ public sealed class SshHostTests(LabFixture lab) : HostConformance
     }
 
     [Fact]
+    public async Task A_command_or_put_whose_connection_dies_before_its_start_runs_once_with_all_its_input()
+    {
+        const string Read = "/home/engineer/.bashrc";
+        // The login shell is a child of the sshd that serves the shared connection. It would then start the command, unseen by Dr.
+        const string Cut = "! rm cut 2>/dev/null || { kill -KILL $PPID; exec >/dev/null 2>&1; }";
+        await Target.Host.RunAsync(HostCommand.Shell($"mv {Read} {Read}.old; echo '{Cut}' >{Read}"), Cancellation);
+        var host = lab.Lab.Host("node1", access => access with { User = "engineer" });
+        var arm = HostCommand.Shell("touch cut");
+
+        await host.RunAsync(arm, Cancellation);
+        await host.RunAsync(HostCommand.Shell("echo started >>runs; cat >>runs") with { Input = "a\n" }, Cancellation);
+        await host.RunAsync(arm, Cancellation);
+        await host.PutAsync("/home/engineer/put", new MemoryStream("whole"u8.ToArray()), Cancellation);
+
+        var found = await host.RunAsync(HostCommand.Shell("[ ! -e cut ] && cat runs put; rm runs put"), Cancellation);
+        await Target.Host.RunAsync(HostCommand.Shell($"mv {Read}.old {Read}"), Cancellation);
+        Assert.Equal("started\na\nwhole", found.Output);
+    }
+
+    [Fact]
+    public async Task A_command_whose_connection_dies_after_its_start_is_not_repeated()
+    {
+        var host = lab.Lab.Host("node1", access => access with { User = "engineer" });
+        var cut = HostCommand.Shell("echo started >>once; kill -KILL $(ps -o ppid= -p $PPID); sleep 1");
+
+        var broken = await Assert.ThrowsAsync<HostException>(() => host.RunAsync(cut, Cancellation));
+
+        Assert.True(broken.IsUnreachable);
+        Assert.Equal("started\n", (await host.RunAsync(HostCommand.Shell("cat once; rm once"), Cancellation)).Output);
+    }
+
+    [Fact]
     public async Task A_sudo_that_requires_a_password_fails_with_a_hint()
     {
         var host = lab.Lab.Host("node1", access => access with { User = "guest", Sudo = true });
