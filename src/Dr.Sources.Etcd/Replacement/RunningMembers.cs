@@ -16,6 +16,9 @@ internal sealed class RunningMembers : IDisposable
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(5);
 
+    // A member on an overloaded machine can miss several requests, and the advice for a dead one is to replace or rebuild it.
+    private static readonly TimeSpan s_silence = TimeSpan.FromSeconds(30);
+
     // A leader refuses membership changes until it has been connected to the others for five seconds.
     private static readonly TimeSpan s_settling = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(250);
@@ -40,21 +43,18 @@ internal sealed class RunningMembers : IDisposable
     public static RunningMembers Of(RestorePlan plan, TimeProvider clock) =>
         new(plan.Inventory, plan.RequiredMember.Members.Select(member => member.Name), clock);
 
+    /// <summary>Waits for a quorum with a leader.</summary>
     /// <exception cref="DrException">No member responds, or they belong to different clusters.</exception>
     public Task<Survey> SurveyAsync(CancellationToken cancellationToken) =>
-        // If the leader has just failed, a majority responds, and will elect another when its election timeout ends.
-        new Poll(_clock, _electionDelay, s_pause).UntilAsync(
-            () => new ClusterSurvey(_connections, _clock).RunAsync(cancellationToken),
-            survey =>
-                survey.AnsweringVoters.Count() < survey.Majority
-                || (survey.HasQuorum && survey.AnsweringVoters.Any(member => member.Id == survey.LeaderId)),
-            cancellationToken
-        );
+        SurveyUntilAsync(HasLeader, cancellationToken);
 
-    /// <summary>What a plan needs to know.</summary>
+    /// <summary>What a plan needs to know. Waits for every member that is not to be replaced.</summary>
     public async Task<LivingCluster> InspectAsync(CancellationToken cancellationToken)
     {
-        var survey = await SurveyAsync(cancellationToken);
+        var survey = await SurveyUntilAsync(
+            seen => HasLeader(seen) && seen.Voters.All(member => IsServing(member) || IsReplaced(member)),
+            cancellationToken
+        );
         var listed = _replaced
             .Select(entry => (entry.Name, Line: survey.Members.FirstOrDefault(member => IsAbout(entry, member))))
             .Where(pair => pair.Line is not null)
@@ -71,7 +71,7 @@ internal sealed class RunningMembers : IDisposable
             ServerVersion = answers[0].Version,
             HasV2Keys = await HasV2KeysAsync(answers[0].Endpoint, cancellationToken),
         };
-        var silent = others.Where(member => member.Status is not { LeaderId: not 0 }).ToList();
+        var silent = others.Where(member => !IsServing(member)).ToList();
         return new LivingCluster(
             source,
             others.Count - silent.Count,
@@ -141,6 +141,37 @@ internal sealed class RunningMembers : IDisposable
         (await (await LeaderAsync(cancellationToken)).ListMembersAsync(cancellationToken)).Members;
 
     public void Dispose() => _connections.Dispose();
+
+    private static bool IsServing(SurveyedMember member) => member.Status is { LeaderId: not 0 };
+
+    // If the leader has just failed, a majority responds, and will elect another when its election timeout ends.
+    private static bool HasLeader(Survey survey) =>
+        survey.HasQuorum && survey.AnsweringVoters.Any(member => member.Id == survey.LeaderId);
+
+    private bool IsReplaced(SurveyedMember member) => _replaced.Any(entry => IsAbout(entry, member));
+
+    /// <returns>The last survey, also if the condition never held.</returns>
+    private async Task<Survey> SurveyUntilAsync(Func<Survey, bool> condition, CancellationToken cancellationToken)
+    {
+        var poll = new Poll(_clock, s_silence + _electionDelay, s_pause);
+        while (true)
+        {
+            try
+            {
+                var survey = await new ClusterSurvey(_connections, _clock).RunAsync(cancellationToken);
+                if (condition(survey) || poll.IsOver)
+                {
+                    return survey;
+                }
+            }
+            catch (SourceUnavailableException) when (!poll.IsOver)
+            {
+                // No member has answered yet.
+            }
+
+            await poll.PauseAsync(cancellationToken);
+        }
+    }
 
     // etcd reports "unhealthy cluster" even if only one member is down. A user who mistook that for a lost quorum would restore a working cluster.
     private void RefuseSilent(Survey survey, EtcdException refusal)

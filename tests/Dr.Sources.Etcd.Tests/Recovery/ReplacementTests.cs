@@ -169,6 +169,26 @@ public sealed class ReplacementTests(LivingFixture shared) : IClassFixture<Livin
         Assert.Contains("--from-survivors", refused.Hint, StringComparison.Ordinal);
     }
 
+    /// <summary>With one slow member the others have a quorum, with two they do not, and with four none answers.</summary>
+    [Theory, Slow]
+    [InlineData(0)]
+    [InlineData(0, 1)]
+    [InlineData(0, 1, 2, 4)]
+    public async Task Members_that_miss_the_first_request_are_not_taken_for_dead(params int[] slow)
+    {
+        await _fixture.LoseAsync(Dead);
+        await _fixture.SignalAsync("STOP", slow);
+
+        var planning = _fixture.PlanAsync(Living, Cancellation);
+        // The fault lasts for two timeouts of a request.
+        await Task.WhenAny(planning, Task.Delay(TimeSpan.FromSeconds(12), TimeProvider.System, Cancellation));
+        await _fixture.SignalAsync("CONT", slow);
+        var plan = await planning;
+
+        await WriteAsync();
+        await AssertWholeAsync(await _fixture.Restore.RunAsync(plan, Living, Cancellation));
+    }
+
     [Fact]
     public async Task An_unknown_member_name_and_a_blocking_learner_are_reported_at_once()
     {

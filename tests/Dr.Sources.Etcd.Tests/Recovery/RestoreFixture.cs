@@ -124,6 +124,15 @@ internal sealed class RestoreFixture : IAsyncDisposable
     public Task KillAsync(params IEnumerable<int> members) =>
         Task.WhenAll(members.Select(member => Services.KillAsync(Service(member), CancellationToken.None)));
 
+    public async Task SignalAsync(string signal, IEnumerable<int> members)
+    {
+        foreach (var member in members)
+        {
+            var script = DetachedServices.ProcessFunctions + """alive "$1" && kill -s "$2" "$pid" """;
+            (await StockTools.RunAsync("sh", ["-c", script, "sh", Service(member).ProcessFile, signal])).Succeeded();
+        }
+    }
+
     /// <summary>Stops members and deletes their data.</summary>
     public async Task LoseAsync(params IReadOnlyList<int> members)
     {
