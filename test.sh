@@ -5,6 +5,9 @@
 #        ./test.sh --slow [PROJECT...]   the slow tier only
 #        ./test.sh --shard NAME          one part of the slow tier (tests/shards.txt)
 #        ./test.sh --shards              the names of the shards
+#        ./test.sh --journey             the README's commands on one kubeadm lab, from the release package
+#          --until STAGE                 stops after that stage; an unknown name lists them
+#          --keep                        leaves the lab running, also after a failure
 #        Arguments after -- go to xUnit: ./test.sh Dr.Core.Tests -- -method '*RetryPolicyTests.Attempts_are_bounded'
 # Downloads and images are cached below $DR_CACHE (default ~/.cache/dr).
 
@@ -18,7 +21,7 @@ export DOTNET_TieredPGO=0
 export DOCKER_API_VERSION="${DOCKER_API_VERSION:-1.41}" TESTCONTAINERS_RYUK_DISABLED=true
 # why: the AWS SDK would otherwise call the instance metadata address
 export AWS_EC2_METADATA_DISABLED=true
-export DR_TEST_TIER=default
+export DR_TEST_TIER=default DR_JOURNEY_UNTIL="" DR_JOURNEY_KEEP=""
 RESULTS="$DR_ROOT/artifacts/test-results"
 passed=0 failed=0 skipped=0 broken=0
 
@@ -34,7 +37,13 @@ while [ $# -gt 0 ] && [ "$1" != -- ]; do
       sed -n '2,/^$/s/^# //p' test.sh
       exit
       ;;
-    --all | --slow) DR_TEST_TIER="${1#--}" ;;
+    --all | --slow | --journey) DR_TEST_TIER="${1#--}" ;;
+    --until)
+      [ -n "${2:-}" ] || fail "--until needs the name of a stage" "for example: ./test.sh --journey --until rollback"
+      DR_JOURNEY_UNTIL="$2"
+      shift
+      ;;
+    --keep) DR_JOURNEY_KEEP=1 ;;
     --shards)
       shards
       exit
@@ -53,6 +62,11 @@ while [ $# -gt 0 ] && [ "$1" != -- ]; do
   shift
 done
 [ $# -eq 0 ] || shift
+if [ "$DR_TEST_TIER" = journey ]; then
+  [ -z "$shard${projects[*]}" ] || fail "--journey takes no shard or project" "run them one after the other"
+elif [ -n "$DR_JOURNEY_UNTIL$DR_JOURNEY_KEEP" ]; then
+  fail "--until and --keep are options of the journey" "add --journey"
+fi
 # Theories are enumerated first, because a single row can be in the slow tier.
 runner_arguments=(-preEnumerateTheories "$@")
 if [ -n "$shard" ]; then
@@ -61,8 +75,14 @@ if [ -n "$shard" ]; then
   while read -r class; do runner_arguments+=(-class "$class"); done < <(classes_of "$shard")
 fi
 case "$DR_TEST_TIER" in
-  default) runner_arguments+=(-trait- tier=slow) ;;
+  default) runner_arguments+=(-trait- tier=slow -trait- tier=journey) ;;
+  all) runner_arguments+=(-trait- tier=journey) ;;
   slow) runner_arguments+=(-trait tier=slow) ;;
+  journey)
+    runner_arguments+=(-trait tier=journey)
+    projects=(Dr.EndToEnd.Tests)
+    RESULTS+=/journey
+    ;;
 esac
 
 timed() {
@@ -109,6 +129,13 @@ prepare_tools() {
     eng/postgresql.sh
     eng/nosql.sh
   fi
+}
+
+# The journey needs no container engine. Its lab is built here, so that the times of its stages do not depend on the cache.
+prepare_journey() {
+  eng/packages.sh tests
+  eng/conda-tool.sh helm version >/dev/null
+  deploy/lab/kubeadm/lab build postgres gitea mariadb
 }
 
 prepare_servers() {
@@ -167,7 +194,7 @@ slowest() {
   ' "$1" | sort -rn | awk '/ lane / || ++classes <= 10' >&2
 }
 
-count_of() { sed -nE "s/.*<assembly [^>]*\b$2=\"([0-9]+)\".*/\1/p" "$1" | head -n 1; }
+count_of() { sed -nE "s/.*<assembly [^>]*\b$2=\"([0-9.]+)\".*/\1/p" "$1" | head -n 1; }
 
 # count PROJECT: adds its results to the totals.
 count() {
@@ -177,6 +204,13 @@ count() {
   passed=$((passed + $(count_of "$result" passed)))
   failed=$((failed + $(count_of "$result" failed) + ${errors:-0}))
   skipped=$((skipped + $(count_of "$result" skipped) + $(count_of "$result" not-run)))
+}
+
+# Writes the minutes that the shard's tests took above its lines in tests/shards.txt.
+record_duration() {
+  local project minutes
+  minutes="$(for project in "${projects[@]}"; do count_of "$RESULTS/$project.xml" time; done | awk '{ sum += $1 } END { print int(sum / 60) + 1 }')"
+  sed -i -e "/^# $shard: [0-9]* min$/d" -e "0,/^$shard /s//# $shard: $minutes min\n&/" tests/shards.txt
 }
 
 # run_project PROJECT: fails on an error that the test results do not count.
@@ -232,11 +266,13 @@ if [ ${#projects[@]} -eq 0 ]; then
   [ -z "$shard" ] || mapfile -t projects < <(all_projects | grep -xF "$(classes_of "$shard" | sed 's/\.Tests\..*/.Tests/')")
 fi
 mkdir -p "$RESULTS"
-timed "tools" prepare_tools
-if needs_servers; then
-  timed "servers" prepare_servers
+if [ "$DR_TEST_TIER" = journey ]; then
+  timed "lab" prepare_journey
+else
+  timed "tools" prepare_tools
+  ! needs_servers || timed "servers" prepare_servers
 fi
-if [ -z "$shard" ]; then
+if [ -z "$shard" ] && [ "$DR_TEST_TIER" != journey ]; then
   timed "format" check_format
   timed "shellcheck" eng/shellcheck.sh
 fi
@@ -250,6 +286,8 @@ if [ "$DR_TEST_TIER" = default ]; then
   export DOTNET_GCgen0MaxBudget=0x1000000 DOTNET_gcConcurrent=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
   mkdir -p "$DR_PROGRAMS"
   ln -sf ../bin/Dr.Service/debug/dr-service ../bin/Dr.Restore/debug/dr-restore "$DR_PROGRAMS"
+elif [ "$DR_TEST_TIER" = journey ]; then
+  timed "release" eng/release.sh
 elif [[ " ${projects[*]} " == *" Dr.EndToEnd.Tests "* ]]; then
   # Tests the release build, which also starts faster than the debug build. A test that had to build it would block the others.
   export DR_PROGRAMS="$DR_ROOT/artifacts/release/dr"
@@ -264,6 +302,9 @@ beside=$!
 run_projects_except "" || broken=$((broken + $?))
 wait "$beside" || broken=$((broken + $?))
 for project in "${projects[@]}"; do count "$project"; done
+if [ -n "$shard" ] && [ $# -eq 0 ] && [ "$scope" = all ] && [ $((failed + broken + skipped)) -eq 0 ]; then
+  record_duration
+fi
 
 # Runs first, so that the test count is the last line of output.
 [ -z "$(trap -p EXIT)" ] || end_servers

@@ -22,12 +22,12 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - name: List the default tier, and the shards for a release, a nightly run or a manual run
+      - name: List the default tier and the journey, and the shards for a release, a nightly run or a manual run
         id: list
         env:
           WITH_SHARDS: ${{ github.ref_type == 'tag' || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
         run: |
-          echo default >parts
+          printf '%s\n' default journey >parts
           if [ "$WITH_SHARDS" = true ]; then ./test.sh --shards >>parts; fi
           echo "parts=$(jq -Rnc '[inputs]' parts)" >>"$GITHUB_OUTPUT"
 
@@ -72,10 +72,17 @@ jobs:
             ${{ env.DR_CACHE }}/*
             !${{ env.DR_CACHE }}/docker*
           # All shards share one entry, because a repository may cache only 10 GB.
-          key: dr-${{ matrix.part == 'default' && 'default' || 'slow' }}-${{ hashFiles('eng/*.sh', 'deploy/lab/**', 'tests/images/**') }}
+          key: dr-${{ (matrix.part == 'default' || matrix.part == 'journey') && matrix.part || 'slow' }}-${{ hashFiles('eng/*.sh', 'deploy/lab/**', 'tests/images/**') }}
       - if: matrix.part == 'default'
         run: ./test.sh
-      - if: matrix.part != 'default'
+      - if: matrix.part == 'journey'
+        run: ./test.sh --journey
+      - if: matrix.part == 'journey' && failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: journey-logs
+          path: artifacts/test-results/journey/logs
+      - if: matrix.part != 'default' && matrix.part != 'journey'
         env:
           SHARD: ${{ matrix.part }}
         run: ./test.sh --shard "$SHARD"

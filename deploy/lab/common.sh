@@ -135,7 +135,9 @@ ssh_as_root() {
   local address="$1" ssh
   ssh="$(folder_of ssh)"
   shift
-  inside ssh -i "$ssh/id" -o UserKnownHostsFile="$ssh/known_hosts" -o StrictHostKeyChecking=yes -o LogLevel=ERROR "root@$address" "$@"
+  # why: the default key exchange takes more CPU time than most commands
+  inside ssh -i "$ssh/id" -o UserKnownHostsFile="$ssh/known_hosts" -o StrictHostKeyChecking=yes -o LogLevel=ERROR \
+    -o KexAlgorithms=curve25519-sha256 "root@$address" "$@"
 }
 
 # kill_machine NODE: cuts the power and unmounts the disk.

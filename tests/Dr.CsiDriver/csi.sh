@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A minimal CSI driver for the kubeadm lab. It runs beside the machines, and talks to their real kubelets.
-# Usage: csi.sh LAB_SCRIPT STORAGE    runs until it is stopped; DR_LAB names the lab
+# Usage: csi.sh LAB_SCRIPT STORAGE    runs until it is stopped; DR_LAB names the lab, and CSI_PAUSE the seconds between two looks at the cluster
 # A volume is the ext4 image STORAGE/CLASS/VOLUME. Storage classes name the provisioner csi.lab.invalid. Root is needed.
 # It has the habits of real drivers:
 #   the parameter pathPattern   as in nfs-subdir-external-provisioner: the claim's name, namespace or annotation `path` decides the image
@@ -119,5 +119,5 @@ while [ -d "$STATE" ]; do
   start_node_services
   reconcile
   [ ! -e "$STORAGE/../records" ] || keep_records
-  sleep 1
+  sleep "${CSI_PAUSE:-1}"
 done

@@ -30,6 +30,8 @@ public sealed class GiteaRollbackTests : IAsyncDisposable
         await _site.ProtectAsync();
         using var service = await _site.FollowAsync();
         await Gitea.AwaitFollowedAsync();
+        await RollBackToBeforeDeletionAsync();
+        await Gitea.AwaitFollowedAsync();
         var point = (await _site.RunAsync("dr-service backup prod --json")).AssertExitCode(0).Json["id"];
         var good = await ReadStateAsync();
         await Gitea.UpgradeAsync(BadUpgrade);
@@ -47,6 +49,24 @@ public sealed class GiteaRollbackTests : IAsyncDisposable
     {
         await Gitea.PrintLogsAsync();
         await _site.DisposeAsync();
+    }
+
+    private async Task RollBackToBeforeDeletionAsync()
+    {
+        const string Options = "--before-deletion --kubeconfig admin.conf --yes";
+        await _site.KubectlAsync("-n", "gitea", "create", "configmap", "notes");
+        var issues = await Gitea.ReportUntilAsync("table", () => Gitea.QueryAsync("DROP TABLE issue"));
+
+        (await RunAsync(2, $"dr-restore restore pvc/postgres -n gitea {Options}")).AssertError(
+            2,
+            "rollback pvc/gitea/postgres"
+        );
+        await RunAsync(0, $"dr-restore rollback namespace/gitea --dry-run {Options}");
+        await _site.KubectlAsync("-n", "gitea", "delete", "configmap", "notes");
+        (await RunAsync(2, $"dr-restore rollback namespace/gitea {Options}")).AssertError(2, "notes");
+        await RunAsync(0, $"dr-restore rollback pvc/gitea/postgres {Options}");
+
+        Assert.Empty(issues.Keys.Except(await Gitea.ListIssuesAsync()));
     }
 
     private async Task RollBackUpgradeAndUndoAsync(string request, string[] good)
@@ -155,19 +175,7 @@ public sealed class GiteaRollbackTests : IAsyncDisposable
         Assert.Equal(state, await ReadStateAsync());
     }
 
-    /// <summary>The contents of Gitea, and its objects, with the status of Helm's records.</summary>
-    private async Task<string[]> ReadStateAsync()
-    {
-        var objects = await _site.KubectlAsync(
-            "-n",
-            LabGitea.Name,
-            "get",
-            "configmaps,secrets,pvc,services,deployments,statefulsets",
-            "-o",
-            "jsonpath={range .items[*]}{.kind}/{.metadata.name}:{.metadata.labels.status} {end}"
-        );
-        return [.. await Gitea.ListAsync(), .. objects.Split(' ')];
-    }
+    private async Task<string[]> ReadStateAsync() => [.. await Gitea.ListAsync(), .. await Gitea.ListObjectsAsync()];
 
     private async Task<ProgramResult> RunAsync(int exitCode, string line)
     {

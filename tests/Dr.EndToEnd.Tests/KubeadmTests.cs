@@ -14,23 +14,16 @@ public sealed class KubeadmTests : IAsyncDisposable
 
     private readonly KubeadmSite _site = new();
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Four_commands_rebuild_it_on_another_machine_with_the_encryption_that_was_added_by_hand(
-        bool afterFailures
-    )
+    [Fact]
+    public async Task Four_commands_rebuild_it_on_another_machine_with_the_encryption_that_was_added_by_hand()
     {
         await _site.CreateAsync("1", "--no-endpoint", "--encrypt-in-manifest");
         await _site.ProtectAsync();
         (await _site.RunAsync("dr-service check")).AssertExitCode(0);
         var volume = await _site.VolumeAsync(1);
-        if (afterFailures)
-        {
-            await AssertKilledBackupEndsItsHookAsync();
-            await AssertSystemdPathIsRefusedAsync();
-            await AssertMissingFileIsNoticedAsync();
-        }
+        await AssertKilledBackupEndsItsHookAsync();
+        await AssertSystemdPathIsRefusedAsync();
+        await AssertMissingFileIsNoticedAsync();
 
         await _site.LoseAsync(2);
         var inventory = (
@@ -55,7 +48,7 @@ public sealed class KubeadmTests : IAsyncDisposable
         Assert.Equal(volume, await _site.VolumeAsync(2));
         // The pod has started once on each machine, and found its files on the second.
         Assert.Matches(
-            $@"^[^\n]+\n[^\n]+ files {(afterFailures ? "hooks " : "")}starts$",
+            @"^[^\n]+\n[^\n]+ files hooks starts$",
             await _site.KubectlAsync("exec", "db-0", "--", "cat", "/data/starts")
         );
         Assert.Equal(

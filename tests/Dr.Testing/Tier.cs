@@ -9,6 +9,9 @@ public static class Tier
     public const string Name = "tier";
     public const string Slow = "slow";
 
+    /// <summary>The one test of <c>./test.sh --journey</c>, which is in neither tier.</summary>
+    public const string Journey = "journey";
+
     /// <summary>
     /// Fails a default-tier test that uses something which only the slow tier fetches. Without this check, the test would pass with a
     /// full cache and fail with an empty one.

@@ -21,7 +21,13 @@ internal sealed class KubeadmSite : IAsyncDisposable
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    public string Folder => _folder.Path;
+    /// <summary>Whether the lab outlives the test, until <c>lab down</c>. Its folder is then part of the lab's.</summary>
+    public bool IsKept { get; init; }
+
+    /// <summary>Receives the arguments and the result of each command of the lab.</summary>
+    public Action<IReadOnlyList<string>, ToolResult>? Observer { get; init; }
+
+    public string Folder => IsKept ? Directory.CreateDirectory($"{Lab.Labs}/{_name}/site").FullName : _folder.Path;
 
     /// <summary>Whether Dr finds a kube-apiserver for its sandboxes.</summary>
     public bool HasApiServer { get; init; }
@@ -154,7 +160,10 @@ internal sealed class KubeadmSite : IAsyncDisposable
     /// <summary>The root file system of a running machine.</summary>
     public string DiskOf(int machine) => $"{Lab.Labs}/{_name}/node{machine}/root";
 
-    public string File(string name) => _folder.File(name);
+    /// <summary>The files that a machine has written. They are also there while it is off.</summary>
+    public string WrittenDiskOf(int machine) => $"{Lab.Labs}/{_name}/node{machine}/upper";
+
+    public string File(string name) => Path.Combine(Folder, name);
 
     /// <param name="line">A command line without quoting.</param>
     public ProgramCall Call(string line) =>
@@ -186,14 +195,22 @@ internal sealed class KubeadmSite : IAsyncDisposable
     }
 
     public async Task<string> LabAsync(params string[] arguments) =>
-        (await Lab.CommandAsync(_name, arguments, Cancellation)).Succeeded().Output.Trim();
+        (await TryAsync(arguments)).Succeeded().Output.Trim();
+
+    /// <summary>Runs a command of the lab, which may fail.</summary>
+    public async Task<ToolResult> TryAsync(params string[] arguments)
+    {
+        var result = await Lab.CommandAsync(_name, arguments, Cancellation);
+        Observer?.Invoke(arguments, result);
+        return result;
+    }
 
     /// <summary>Root on a machine. Each block has a shell of its own.</summary>
     public GuideReader ReaderOn(int machine) =>
         new(async step =>
         {
             var script = $"exec 2>&1; set -e -o pipefail\n{step.Script}";
-            var result = await Lab.CommandAsync(_name, ["ssh", $"{machine}", script], Cancellation);
+            var result = await TryAsync("ssh", $"{machine}", script);
             return (result.ExitCode, result.Output);
         });
 
@@ -227,7 +244,7 @@ internal sealed class KubeadmSite : IAsyncDisposable
     {
         for (var attempt = 0; ; attempt++)
         {
-            var result = await Lab.CommandAsync(_name, arguments, Cancellation);
+            var result = await TryAsync(arguments);
             if (result.ExitCode == 0 || attempt == 100)
             {
                 return result.Succeeded().Output.Trim();
@@ -262,20 +279,28 @@ internal sealed class KubeadmSite : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await Lab.CommandAsync(_name, ["down"], CancellationToken.None);
+        if (!IsKept)
+        {
+            await Lab.CommandAsync(_name, ["down"], CancellationToken.None);
+        }
+
         _folder.Dispose();
     }
 
     private async Task StartLabAsync(params string[] command)
     {
         await Lab.SweepAsync(Cancellation);
-        Lab.Own(_name);
+        if (!IsKept)
+        {
+            Lab.Own(_name);
+        }
+
         await LabAsync(command);
     }
 
     private void Put(string name, string command)
     {
-        var path = Path.Combine(_folder.SubFolder("bin"), name);
+        var path = Path.Combine(Directory.CreateDirectory(File("bin")).FullName, name);
         System.IO.File.WriteAllText(
             path,
             $"#!/bin/sh\nPATH=${{PATH#*:}} exec {Lab.KubeadmScript} exec {command} \"$@\"\n"

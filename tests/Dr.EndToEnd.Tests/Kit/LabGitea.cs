@@ -3,10 +3,13 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests.Kit;
 
 /// <summary>The Helm release of <c>deploy/lab/kubeadm/gitea</c>, with Gitea on machine 1 and PostgreSQL on machine 2, and its client.</summary>
-internal sealed class LabGitea(KubeadmSite site)
+/// <param name="space">The name of the release and of its namespace.</param>
+internal sealed class LabGitea(KubeadmSite site, string space = LabGitea.Name)
 {
-    /// <summary>The name of the release and of its namespace.</summary>
     public const string Name = "gitea";
+
+    // They take longer than one interval of continuous protection.
+    private const int IssuesBeforeDisaster = 25;
 
     private const string Deployment = "deployment/gitea";
     private const string Database = "statefulset/postgres";
@@ -14,11 +17,15 @@ internal sealed class LabGitea(KubeadmSite site)
         "gitea admin user create --admin --username lab --password lab-gitea-password --email lab@lab.invalid";
 
     private static readonly string s_source = Path.Combine(Path.GetDirectoryName(Lab.KubeadmScript)!, "gitea");
-    private static readonly string s_url = $"http://{KubeadmSite.Addresses(1)}:30300";
 
     public static string Chart => Path.Combine(s_source, "chart");
 
+    /// <summary>The machine through whose node port the client reaches Gitea.</summary>
+    public int Node { get; set; } = 1;
+
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    private string Url => $"http://{KubeadmSite.Addresses(Node)}:30300";
 
     private string ClientFolder => site.File("gitea-client");
 
@@ -28,9 +35,9 @@ internal sealed class LabGitea(KubeadmSite site)
         await site.LabAsync("up", "2");
         await site.LabAsync("join", "2");
         await Task.WhenAll(site.LabAsync("load-image", "gitea", "1"), site.LabAsync("load-image", "postgres", "2"));
-        await site.HelmAsync(["install", Name, Chart, "-n", Name, "--create-namespace", .. options]);
+        await site.HelmAsync(["install", space, Chart, "-n", space, "--create-namespace", .. options]);
         await WaitUntilServingAsync();
-        await site.KubectlAsync("-n", Name, "exec", Deployment, "--", "sh", "-c", CreateUser);
+        await site.KubectlAsync("-n", space, "exec", Deployment, "--", "sh", "-c", CreateUser);
         Directory.CreateDirectory(ClientFolder);
         (await Client("setup").RunAsync(Cancellation)).AssertExitCode(0);
     }
@@ -45,19 +52,26 @@ internal sealed class LabGitea(KubeadmSite site)
         return (double)(await writer.EndAsync(Cancellation)).AssertExitCode(0).Json["perSecond"]!;
     }
 
-    /// <summary>Opens issues for some time, and during a disaster.</summary>
-    /// <returns>By title: how long before the disaster began Gitea acknowledged the issue.</returns>
-    public async Task<Dictionary<string, TimeSpan>> ReportUntilAsync(string name, Func<Task> disaster)
+    /// <summary>Opens issues before and during a disaster. Their titles start with <paramref name="name"/>.</summary>
+    /// <returns>By title: when Gitea acknowledged the issue.</returns>
+    public async Task<Dictionary<string, DateTimeOffset>> ReportUntilAsync(string name, Func<Task> disaster)
     {
+        var record = Path.Combine(ClientFolder, $"{name}.issues");
         using var writer = RunningProgram.Start(Client("report", name));
-        await Task.Delay(TimeSpan.FromSeconds(25), TimeProvider.System, Cancellation);
-        var began = TimeProvider.System.GetUtcNow();
-        await disaster();
-        var lines = (await writer.KillAsync(Cancellation)).Output.Trim().Split('\n').Select(line => line.Split(' '));
-        return lines.ToDictionary(
-            words => words[0],
-            words => began - DateTimeOffset.FromUnixTimeMilliseconds(long.Parse(words[1], provider: null))
+        await Waiting.UntilAsync(
+            $"Gitea has acknowledged {IssuesBeforeDisaster} issues",
+            Waiting.WaitTimeout,
+            _ => Task.FromResult(File.Exists(record) && File.ReadAllLines(record).Length >= IssuesBeforeDisaster),
+            Cancellation
         );
+        await disaster();
+        await writer.KillAsync(Cancellation);
+        return File.ReadLines(record)
+            .Select(line => line.Split(' '))
+            .ToDictionary(
+                words => words[0],
+                words => DateTimeOffset.FromUnixTimeMilliseconds(long.Parse(words[1], provider: null))
+            );
     }
 
     public async Task<string[]> ListIssuesAsync()
@@ -67,16 +81,16 @@ internal sealed class LabGitea(KubeadmSite site)
     }
 
     public Task<string> QueryAsync(string sql) =>
-        site.KubectlAsync("-n", Name, "exec", Database, "-c", "postgres", "--", "psql", "-U", Name, "-Atc", sql);
+        site.KubectlAsync("-n", space, "exec", Database, "-c", "postgres", "--", "psql", "-U", Name, "-Atc", sql);
 
     /// <summary>Waits until the stored log of its database continues a backup, and reaches the present.</summary>
-    public Task AwaitFollowedAsync() => site.AwaitCoveredAsync("gitea/postgres:/pgdata");
+    public Task AwaitFollowedAsync() => site.AwaitCoveredAsync($"{space}/postgres:/pgdata");
 
     /// <summary>Scales both workloads to zero, and waits until their pods are gone.</summary>
     public async Task StopAsync()
     {
-        await site.KubectlAsync("-n", Name, "scale", Deployment, Database, "--replicas=0");
-        await site.KubectlAsync("-n", Name, "wait", "--for=delete", "pods", "--all", "--timeout=5m");
+        await site.KubectlAsync("-n", space, "scale", Deployment, Database, "--replicas=0");
+        await site.KubectlAsync("-n", space, "wait", "--for=delete", "pods", "--all", "--timeout=5m");
     }
 
     /// <summary>Clones every repository, downloads every attachment, and compares them with the writer's journal.</summary>
@@ -89,7 +103,7 @@ internal sealed class LabGitea(KubeadmSite site)
 
     public async Task UpgradeAsync(string values)
     {
-        await site.HelmAsync("upgrade", Name, Chart, "-n", Name, "--reuse-values", "--set", values, "--wait");
+        await site.HelmAsync("upgrade", space, Chart, "-n", space, "--reuse-values", "--set", values, "--wait");
         await WaitUntilServingAsync();
     }
 
@@ -99,6 +113,23 @@ internal sealed class LabGitea(KubeadmSite site)
     /// <summary>The names of all repositories, commits and attachments. Asserts that Gitea serves each of them now.</summary>
     public async Task<string[]> ListAsync() =>
         (await Client("list").RunAsync(Cancellation)).AssertExitCode(0).Output.Trim().Split(' ');
+
+    /// <summary>The objects of the namespace, with the status of Helm's records and the version of the pods.</summary>
+    public async Task<string[]> ListObjectsAsync()
+    {
+        const string Types = "configmaps,secrets,pvc,services,deployments,statefulsets";
+        const string Fields =
+            "{.kind}/{.metadata.name}:{.metadata.labels.status}{.spec.template.metadata.labels.version}";
+        var objects = await site.KubectlAsync(
+            "-n",
+            space,
+            "get",
+            Types,
+            "-o",
+            $"jsonpath={{range .items[*]}}{Fields} {{end}}"
+        );
+        return objects.Split(' ');
+    }
 
     /// <summary>What the pods of both nodes have run since the last call, in order and without repetitions. Needs the value <c>witness</c>.</summary>
     public async Task<List<string>> TakeVersionsAsync()
@@ -114,15 +145,15 @@ internal sealed class LabGitea(KubeadmSite site)
 
     public async Task PrintLogsAsync()
     {
-        await site.PrintLogAsync(Name, Deployment);
-        await site.PrintLogAsync(Name, Database);
+        await site.PrintLogAsync(space, Deployment);
+        await site.PrintLogAsync(space, Database);
     }
 
     private Task<string> WaitUntilServingAsync() =>
-        site.EventuallyAsync("exec", "curl", "-fsS", "--max-time", "3", $"{s_url}/api/healthz");
+        site.EventuallyAsync("exec", "curl", "-fsS", "--max-time", "3", $"{Url}/api/healthz");
 
     private ProgramCall Client(params string[] arguments) =>
-        new(Path.Combine(s_source, "client.py"), ClientFolder, [s_url, .. arguments])
+        new(Path.Combine(s_source, "client.py"), ClientFolder, [Url, .. arguments])
         {
             Prefix = [Lab.KubeadmScript, "exec"],
             Environment = new Dictionary<string, string> { ["DR_LAB"] = site.Environment["DR_LAB"] },

@@ -28,14 +28,6 @@ internal sealed class LabRelease(KubeadmSite site)
             """
         );
 
-    /// <summary>Returns when the volume is gone too.</summary>
-    public async Task UninstallAsync()
-    {
-        var volume = await site.KubectlAsync("-n", "shop", "get", "pvc", "data", "-o", "jsonpath={.spec.volumeName}");
-        await site.HelmAsync("uninstall", "shop", "-n", "shop", "--wait");
-        await site.KubectlAsync("wait", "--for=delete", $"pv/{volume}", "--timeout=120s");
-    }
-
     /// <summary>Upgrades the release, and asks the restarted database for the new setting and its rows.</summary>
     public async Task AssertUpgradesAsync(int connections)
     {

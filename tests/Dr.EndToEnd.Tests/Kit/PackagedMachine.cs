@@ -12,6 +12,8 @@ internal sealed class PackagedMachine(KubeadmSite site, int number)
     private const string Configuration = "/etc/dr/dr.yaml";
     private static readonly string[] s_topLevel = ["clusters", "alerts", "service", "schedule"];
 
+    public int Number => number;
+
     public GuideReader Reader { get; } = site.ReaderOn(number);
 
     /// <summary>Boots it. Call it again after other machines have joined the lab, for their host keys.</summary>

@@ -6,7 +6,7 @@ Usage: client.py URL setup       creates a token and the issue for attachments. 
        client.py URL check TIME  fails unless Gitea has the state of that time (ISO 8601), and accepts writes
        client.py URL add NAME    creates a repository with a commit, and an attachment
        client.py URL list        prints all repositories, commits and attachments, and fails if one is unusable
-       client.py URL report NAME opens two issues per second until one fails, and prints each title with the time of its response
+       client.py URL report NAME opens two issues per second until one fails, and writes each title with the time of its response to NAME.issues
        client.py URL issues      prints the titles of all issues
 
 The token, the journal and the commits are kept in the current directory.
@@ -226,7 +226,8 @@ def report(name):
             post(f"/repos/{USER}/{TRACKER}/issues", title=f"{name}-{number}")
         except OSError:
             return
-        print(f"{name}-{number}", int(time.time() * 1000), flush=True)
+        with open(f"{name}.issues", "a") as record:
+            print(f"{name}-{number}", int(time.time() * 1000), file=record)
         time.sleep(INTERVAL_SECONDS)
 
 

@@ -38,6 +38,14 @@ internal sealed class Guide(GuideReader reader, string file)
         return output;
     }
 
+    /// <summary>Runs the next block, which must have this text.</summary>
+    /// <inheritdoc cref="RunNextAsync(int?)"/>
+    public Task<string> RunNextAsync(string text, int? exitCode = null)
+    {
+        Assert.True(IsAt(text), $"{file}:{_left.Peek().Line}: the next command does not have '{text}'");
+        return RunNextAsync(exitCode);
+    }
+
     /// <summary>Passes over the blocks before the next one that has this text, because another test runs them.</summary>
     public Guide SkipUntil(string text)
     {

@@ -3,7 +3,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata: {name: features}
 data: {attachments: separate}
-{{- range $claim := list "gitea" "postgres" }}
+{{- range $claim := .Values.witness | ternary (list "gitea" "postgres") (list "postgres") }}
 ---
 apiVersion: batch/v1
 kind: Job
@@ -26,7 +26,9 @@ spec:
               {{- if eq $claim "postgres" }}
               PGPASSWORD=$POSTGRES_PASSWORD /usr/lib/postgresql/15/bin/psql -h postgres -U gitea -c 'DELETE FROM attachment'
               {{- end }}
+              {{- if $.Values.witness }}
               echo 2 >/data/version
+              {{- end }}
           volumeMounts: [{name: data, mountPath: /data}]
       volumes: [{name: data, persistentVolumeClaim: {claimName: {{ $claim }}}}]
 {{- end }}
