@@ -16,7 +16,7 @@ public sealed class HostFiles(IHost host)
     // why: -T refuses to move into a folder that is there; sync makes the new name survive a power cut
     private const string RenameScript = """mv -T -- "$1" "$2" && { sync "$(dirname "$2")" 2>/dev/null || sync; }""";
 
-    private const string ExecutableScript = """
+    private const string CopyProgramsScript = """
         set -e; umask 077; trap 'rm -f -- "$file.copy"' EXIT
         for file; do
           cp -- "$file" "$file.copy"; chmod 700 "$file.copy"
@@ -113,12 +113,15 @@ public sealed class HostFiles(IHost host)
     /// <summary>Turns files that Dr has written into programs that their owner can run at once.</summary>
     /// <remarks>
     /// Linux does not run a file that is open for writing ("Text file busy"). A process that another thread starts inherits all of Dr's
-    /// descriptors until its exec, which can be after Dr has closed the file. Each file is therefore replaced by a copy that Dr never opened.
+    /// descriptors until its exec, which can be after Dr has closed the file. On this machine, each file is therefore replaced by a copy
+    /// that Dr never opened.
     /// </remarks>
     public Task MakeExecutableAsync(IReadOnlyList<string> paths, CancellationToken cancellationToken) =>
         host.RequireAsync(
             $"make {string.Join(", ", paths)} executable",
-            HostCommand.Syncing(ExecutableScript, paths),
+            host.Machine == LocalHost.ThisMachine
+                ? HostCommand.Syncing(CopyProgramsScript, paths)
+                : HostCommand.Shell("""chmod 700 -- "$@" """, paths),
             cancellationToken
         );
 

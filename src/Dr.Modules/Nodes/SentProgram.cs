@@ -58,15 +58,22 @@ public sealed record SentProgram(string Name, Func<string, Stream?> Open)
         var sent = $"{path}-new.{Path.GetRandomFileName()}";
         var files = new HostFiles(host);
         await host.PutAsync(sent, content, cancellationToken);
-        await files.MakeExecutableAsync([sent], cancellationToken);
-        var result = await host.RunAsync(HostCommand.Shell(StartScript, path, sent), cancellationToken);
-        if (!result.Succeeded)
+        try
+        {
+            await files.MakeExecutableAsync([sent], cancellationToken);
+            var result = await host.RunAsync(HostCommand.Shell(StartScript, path, sent), cancellationToken);
+            if (!result.Succeeded)
+            {
+                throw new HostException(
+                    $"cannot run {path} on {host.Name}: {result.LastLine}",
+                    $"check that {Path.GetDirectoryName(path)} is not mounted noexec, and that the program is static or the node has its C library"
+                );
+            }
+        }
+        catch (HostException exception) when (!exception.IsUnreachable)
         {
             await files.RemoveAsync(sent, cancellationToken);
-            throw new HostException(
-                $"cannot run {path} on {host.Name}: {result.LastLine}",
-                $"check that {Path.GetDirectoryName(path)} is not mounted noexec, and that the program is static or the node has its C library"
-            );
+            throw;
         }
     }
 }

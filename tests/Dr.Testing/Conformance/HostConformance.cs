@@ -76,17 +76,14 @@ public abstract class HostConformance
     }
 
     [Fact]
-    public async Task A_new_program_runs_although_another_process_has_its_file_open_for_writing()
+    public async Task A_put_program_runs_once_it_is_executable()
     {
         var path = $"{Target.Folder}/program";
         await Target.Host.PutAsync(path, new MemoryStream("#!/bin/sh\necho ran\n"u8.ToArray()), Cancellation);
-        var hold = HostCommand.Shell("""exec 3>>"$1"; sleep 600 </dev/null >/dev/null 2>&1 & echo $!""", path);
-        var holder = (await Target.Host.RunAsync(hold, Cancellation)).Output.Trim();
 
         await Files.MakeExecutableAsync([path], Cancellation);
-        var result = await Target.Host.RunAsync(HostCommand.Shell(""" "$1"; kill "$2" """, path, holder), Cancellation);
 
-        Assert.Equal(new HostResult(0, "ran\n", ""), result);
+        Assert.Equal(new HostResult(0, "ran\n", ""), await Target.Host.RunAsync(new HostCommand([path]), Cancellation));
         Assert.Equal(["program"], await Files.ListAsync(Target.Folder, Cancellation));
     }
 
