@@ -76,13 +76,13 @@ public sealed class ReleasedStoreTests(SharedMariaDb mariaDb) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_next_command_after_an_inventory_includes_the_stored_changes_unless_a_point_was_named()
+    public async Task The_next_command_after_an_inventory_has_its_store_and_includes_the_changes_unless_a_point_was_named()
     {
         var newest = await NextCommandAsync("latest", "newest.yaml");
         var point = (await _released.RestoreAsync(["show", "latest", "--id", "--json"])).Json["id"];
         var named = await NextCommandAsync($"{point}", "named.yaml");
 
-        Assert.Equal(["latest", "--at", "now"], newest[2..5]);
+        Assert.Equal(["latest", "--at", "now", "--store", "offsite"], newest[2..7]);
         Assert.EndsWith("named.yaml", named[^1], StringComparison.Ordinal);
 
         async Task<string[]> NextCommandAsync(string point, string file)
@@ -90,6 +90,8 @@ public sealed class ReleasedStoreTests(SharedMariaDb mariaDb) : IAsyncLifetime
             var written = await _released.RestoreAsync([
                 "inventory",
                 point,
+                "--store",
+                "offsite",
                 "--control-planes",
                 "new=127.0.0.9",
                 "--to",

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.Hosts;
+using Dr.Segments;
 
 namespace Dr.Application.Configuration;
 
@@ -23,6 +25,32 @@ public static class RescueOptions
             Text(StoreS3, "URL", "the store is now in this bucket: s3://BUCKET/PREFIX"),
             Text(StoreEndpoint, "URL", "the S3 server of --store-s3, if it is another one"),
         ];
+
+    /// <summary>
+    /// The given options that say where the configuration and the store are, for a further command that Dr prints. Paths and times are
+    /// absolute. Call it after the configuration was read.
+    /// </summary>
+    public static IEnumerable<string> Repeat(Invocation invocation)
+    {
+        var environment = invocation.ProgramEnvironment;
+        var store = invocation.Options.OfType<StoreOption>().FirstOrDefault();
+        var asOf = invocation.Options.OfType<StoreAsOfOption>().FirstOrDefault();
+        (string? Name, string? Value)[] options =
+        [
+            (CommonOptions.Config, Absolute(invocation.ConfigurationFile)),
+            (Kit, Absolute(ValueOf(invocation, Kit))),
+            (store?.Name, store is null ? null : invocation.Value(store)),
+            (asOf?.Name, asOf?.Time is { } time ? RestoreMoment.Text(time) : null),
+            (StoreDirectory, Absolute(ValueOf(invocation, StoreDirectory))),
+            (StoreS3, ValueOf(invocation, StoreS3)),
+            (StoreEndpoint, ValueOf(invocation, StoreEndpoint)),
+        ];
+        return from option in options
+            where option.Value is not null
+            select $"{option.Name} {SshCommandLine.QuoteIfNeeded(option.Value)}";
+
+        string? Absolute(string? path) => path is null ? null : environment.PathOf(path);
+    }
 
     /// <summary>Null if the command uses none.</summary>
     internal static string? FindKit(Invocation invocation)

@@ -7,14 +7,15 @@ namespace Dr.Application.Configuration;
 /// <summary>The option <c>--store-as-of</c>.</summary>
 public sealed class StoreAsOfOption : Option<string>
 {
-    private DateTimeOffset? _time;
-
     public StoreAsOfOption()
         : base("--store-as-of")
     {
         Description = "read a versioned bucket as it was at this time, before objects were deleted or overwritten";
         HelpName = "TIME";
     }
+
+    /// <summary>Null until the option has been applied, and if it is not given.</summary>
+    public DateTimeOffset? Time { get; private set; }
 
     /// <summary>For a command that would write to the store that it reads.</summary>
     /// <exception cref="DrException">The option is given (<see cref="ErrorCode.Usage"/>).</exception>
@@ -39,7 +40,7 @@ public sealed class StoreAsOfOption : Option<string>
             return configuration;
         }
 
-        var time = _time ??= invocation.ReadTime(text, Name);
+        var time = Time ??= invocation.ReadTime(text, Name);
         var earlier =
             configuration.Store.Settings.At(time)
             ?? throw new DrException(

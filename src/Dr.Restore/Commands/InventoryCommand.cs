@@ -115,7 +115,8 @@ internal sealed class InventoryCommand : DrCommand
         var state = text is PointSelector.Latest or PointSelector.LatestProven
             ? $"{text} --at now"
             : $"{written.Point}";
-        invocation.Write(written, console => Show(console, written, isEtcdAlone ? "etcd" : "worker", state));
+        var next = string.Join(' ', [state, .. RescueOptions.Repeat(invocation)]);
+        invocation.Write(written, console => Show(console, written, isEtcdAlone ? "etcd" : "worker", next));
         return null;
     }
 
@@ -132,7 +133,7 @@ internal sealed class InventoryCommand : DrCommand
                 ],
         };
 
-    private static void Show(IAnsiConsole console, Written written, string otherRole, string state)
+    private static void Show(IAnsiConsole console, Written written, string otherRole, string arguments)
     {
         var table = Tables.Create("NODE", "ADDRESS", "ROLE", "REPLACES");
         foreach (var machine in written.Machines)
@@ -156,7 +157,7 @@ internal sealed class InventoryCommand : DrCommand
         }
 
         console.WriteLine($"Wrote {written.File}. Next:");
-        console.WriteLine($"  dr-restore run {state} --inventory {written.File}");
+        console.WriteLine($"  dr-restore run {arguments} --inventory {written.File}");
     }
 
     private sealed record Written(

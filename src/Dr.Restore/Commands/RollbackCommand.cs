@@ -191,13 +191,13 @@ internal sealed class RollbackCommand : DrCommand
     {
         (string Name, string? Value)[] named =
         [
-            ("--config", invocation.ConfigurationFile is { } file ? invocation.ProgramEnvironment.PathOf(file) : null),
             (_cluster.Name, invocation.Value(_cluster)),
             (_target.Kubeconfig.Name, invocation.PathOf(_target.Kubeconfig)),
             (_target.Context.Name, invocation.Value(_target.Context)),
         ];
         return
         [
+            .. RescueOptions.Repeat(invocation),
             .. named
                 .Where(option => option.Value is not null)
                 .Select(option => $"{option.Name} {SshCommandLine.QuoteIfNeeded(option.Value!)}"),
