@@ -33,7 +33,7 @@ public sealed class GiteaRollbackTests : IAsyncDisposable
         await RollBackToBeforeDeletionAsync();
         await Gitea.AwaitFollowedAsync();
         var point = (await _site.RunAsync("dr-service backup prod --json")).AssertExitCode(0).Json["id"];
-        var good = await ReadStateAsync();
+        var good = await Gitea.ReadStateAsync();
         await Gitea.UpgradeAsync(BadUpgrade);
         await Gitea.TakeVersionsAsync();
         await Gitea.AddAsync("after");
@@ -71,7 +71,7 @@ public sealed class GiteaRollbackTests : IAsyncDisposable
 
     private async Task RollBackUpgradeAndUndoAsync(string request, string[] good)
     {
-        var bad = await ReadStateAsync();
+        var bad = await Gitea.ReadStateAsync();
 
         // The files are those of the backup, and so older than the moment.
         var rollback = await RunAsync(3, $"dr-restore rollback {request} --kubeconfig admin.conf --yes");
@@ -86,7 +86,7 @@ public sealed class GiteaRollbackTests : IAsyncDisposable
     private async Task UndoKilledRunAsync(string rollback)
     {
         await Gitea.AddAsync("undone");
-        var bad = await ReadStateAsync();
+        var bad = await Gitea.ReadStateAsync();
         await _site.KillAfterAsync($"{rollback} --yes", "volumes/place");
 
         // Two changes look like a start and a stop, and run no version on the wrong files.
@@ -114,7 +114,7 @@ public sealed class GiteaRollbackTests : IAsyncDisposable
         await KillAtOneOfAsync($"{rollback} --yes", steps);
         // Gitea still serves, and the plan does not know this write.
         await Gitea.AddAsync("meanwhile");
-        var bad = await ReadStateAsync();
+        var bad = await Gitea.ReadStateAsync();
         var resume = $"dr-restore resume {_site.NewestRun}";
         while (steps.Count > 0)
         {
@@ -172,10 +172,8 @@ public sealed class GiteaRollbackTests : IAsyncDisposable
     private async Task AssertStateAsync(string[] state, params string[] versions)
     {
         Assert.Equal(versions, await Gitea.TakeVersionsAsync());
-        Assert.Equal(state, await ReadStateAsync());
+        Assert.Equal(state, await Gitea.ReadStateAsync());
     }
-
-    private async Task<string[]> ReadStateAsync() => [.. await Gitea.ListAsync(), .. await Gitea.ListObjectsAsync()];
 
     private async Task<ProgramResult> RunAsync(int exitCode, string line)
     {

@@ -21,7 +21,7 @@ internal sealed class DisasterStages(JourneySite site)
     public async Task LoseSiteAsync()
     {
         await Cluster.KubectlAsync("-n", "shop", "create", "configmap", "later");
-        _shop = await ReadShopAsync();
+        _shop = await site.Shop.ReadStateAsync();
         _volume = await Cluster.VolumeAsync(1);
         _issues = await site.Shop.ReportUntilAsync(
             "loss",
@@ -69,10 +69,10 @@ internal sealed class DisasterStages(JourneySite site)
         await site.Readme.RunNextAsync("dr-restore run");
 
         await site.AssertHasIssuesAsync(_issues, _copied);
-        Assert.Equal(_shop, await ReadShopAsync());
+        Assert.Equal(_shop, await site.Shop.ReadStateAsync());
         await site.Blog.AssertWholeAsync();
         Assert.Equal(_volume, await Cluster.VolumeAsync(ControlPlane));
-        await Cluster.AssertWorkloadAnswersAsync();
+        Assert.EndsWith(" lab-word", await Cluster.EventuallyAsync("check"), StringComparison.Ordinal);
     }
 
     public async Task ProtectAgainAsync()
@@ -96,9 +96,6 @@ internal sealed class DisasterStages(JourneySite site)
     }
 
     private Task<string> LoadImageAsync(string name, int machine) => Cluster.LabAsync("load-image", name, $"{machine}");
-
-    private async Task<string[]> ReadShopAsync() =>
-        [.. await site.Shop.ListAsync(), .. await site.Shop.ListObjectsAsync()];
 
     /// <summary>As the README says, the outage is the only finding.</summary>
     private Task<string> AssertOnlyGapIsReportedAsync() =>

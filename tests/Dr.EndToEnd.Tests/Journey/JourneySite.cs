@@ -57,7 +57,7 @@ internal sealed class JourneySite : IAsyncDisposable
     {
         await Cluster.CreateAsync("1", "--encrypt");
         await Cluster.StartDetachedDriverAsync();
-        await Cluster.LabAsync("ssh", "1", $"head -c {UnchangedSize} /dev/urandom >/srv/data/unchanged");
+        await Cluster.LabAsync("ssh", "1", $"head -c {UnchangedSize} /dev/urandom >/srv/data/files/unchanged");
         await Task.WhenAll(Shop.InstallAsync(), Blog.InstallAsync());
         await Shop.AddAsync("first");
         await Blog.AddAsync("first");
@@ -134,7 +134,6 @@ internal sealed class JourneySite : IAsyncDisposable
         var found = await Shop.ListIssuesAsync();
         var lost = acknowledged.OrderBy(issue => issue.Value).SkipWhile(issue => found.Contains(issue.Key)).ToList();
 
-        Assert.Contains(acknowledged, issue => issue.Value < before);
         Assert.DoesNotContain(lost, issue => issue.Value < before);
         Assert.DoesNotContain(lost, issue => found.Contains(issue.Key));
     }

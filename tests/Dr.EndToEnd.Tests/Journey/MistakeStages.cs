@@ -21,7 +21,7 @@ internal sealed partial class MistakeStages(JourneySite site)
         await site.Shop.UpgradeAsync("version=2");
         await site.Shop.AddAsync("upgraded");
         await site.Blog.AddAsync("upgraded");
-        _upgraded = await ReadStateAsync();
+        _upgraded = await site.Shop.ReadStateAsync();
         // The migration has deleted it.
         Assert.DoesNotContain("attach-first", _upgraded);
 
@@ -44,14 +44,14 @@ internal sealed partial class MistakeStages(JourneySite site)
 
         await site.Readme.RunNextAsync("rollback namespace/shop --from");
 
-        Assert.Equal(_upgraded, await ReadStateAsync());
+        Assert.Equal(_upgraded, await site.Shop.ReadStateAsync());
     }
 
     public async Task ReturnBeforeDroppedTableAsync()
     {
         await site.AwaitCoveredAsync();
         await site.Shop.AddAsync("kept");
-        var state = await ReadStateAsync();
+        var state = await site.Shop.ReadStateAsync();
         var issues = await site.Shop.ReportUntilAsync("table", () => site.Shop.QueryAsync("DROP TABLE issue"));
         await site.AwaitCoveredAsync();
 
@@ -64,7 +64,7 @@ internal sealed partial class MistakeStages(JourneySite site)
         await site.Readme.RunNextAsync("rollback pvc/shop/postgres");
 
         await site.AssertHasIssuesAsync(issues, DateTimeOffset.MaxValue);
-        Assert.Equal(state, await ReadStateAsync());
+        Assert.Equal(state, await site.Shop.ReadStateAsync());
     }
 
     public async Task LookInsideAsync()
@@ -91,7 +91,7 @@ internal sealed partial class MistakeStages(JourneySite site)
 
     public async Task UndoDeletionAsync()
     {
-        var state = await ReadStateAsync();
+        var state = await site.Shop.ReadStateAsync();
         var deleted = DateTimeOffset.MaxValue;
         var issues = await site.Shop.ReportUntilAsync(
             "deletion",
@@ -106,7 +106,7 @@ internal sealed partial class MistakeStages(JourneySite site)
         await site.Readme.RunNextAsync("--before-deletion");
 
         await site.AssertHasIssuesAsync(issues, deleted);
-        Assert.Equal(state, await ReadStateAsync());
+        Assert.Equal(state, await site.Shop.ReadStateAsync());
         await site.Shop.UpgradeAsync("comment=next");
         await site.Shop.AddAsync("restored");
     }
@@ -117,7 +117,7 @@ internal sealed partial class MistakeStages(JourneySite site)
     [GeneratedRegex(@"--at (\d{4}-\S+)")]
     private static partial Regex Moment();
 
-    [GeneratedRegex(@"^\s*dr-restore rollback namespace/shop --from (run-\S+)")]
+    [GeneratedRegex(@"^\s*dr-restore rollback namespace/shop --from (run-\S+) --kit /root/rescue-kit.tar$")]
     private static partial Regex UndoneRun();
 
     [GeneratedRegex(@"title=(\S+)")]
@@ -131,7 +131,4 @@ internal sealed partial class MistakeStages(JourneySite site)
         await site.Cluster.LabAsync("ssh", "1", "rm -r /srv/shop");
         await site.Cluster.LabAsync("ssh", "2", "rm -r /srv/shop");
     }
-
-    private async Task<string[]> ReadStateAsync() =>
-        [.. await site.Shop.ListAsync(), .. await site.Shop.ListObjectsAsync()];
 }

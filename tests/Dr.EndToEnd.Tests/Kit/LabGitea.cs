@@ -53,10 +53,11 @@ internal sealed class LabGitea(KubeadmSite site, string space = LabGitea.Name)
     }
 
     /// <summary>Opens issues before and during a disaster. Their titles start with <paramref name="name"/>.</summary>
-    /// <returns>By title: when Gitea acknowledged the issue.</returns>
+    /// <returns>By title: when Gitea acknowledged each issue. Those that it had already are included, with the earliest time.</returns>
     public async Task<Dictionary<string, DateTimeOffset>> ReportUntilAsync(string name, Func<Task> disaster)
     {
         var record = Path.Combine(ClientFolder, $"{name}.issues");
+        var issues = (await ListIssuesAsync()).ToDictionary(title => title, _ => DateTimeOffset.MinValue);
         using var writer = RunningProgram.Start(Client("report", name));
         await Waiting.UntilAsync(
             $"Gitea has acknowledged {IssuesBeforeDisaster} issues",
@@ -66,12 +67,12 @@ internal sealed class LabGitea(KubeadmSite site, string space = LabGitea.Name)
         );
         await disaster();
         await writer.KillAsync(Cancellation);
-        return File.ReadLines(record)
-            .Select(line => line.Split(' '))
-            .ToDictionary(
-                words => words[0],
-                words => DateTimeOffset.FromUnixTimeMilliseconds(long.Parse(words[1], provider: null))
-            );
+        foreach (var words in File.ReadLines(record).Select(line => line.Split(' ')))
+        {
+            issues[words[0]] = DateTimeOffset.FromUnixTimeMilliseconds(long.Parse(words[1], provider: null));
+        }
+
+        return issues;
     }
 
     public async Task<string[]> ListIssuesAsync()
@@ -114,21 +115,28 @@ internal sealed class LabGitea(KubeadmSite site, string space = LabGitea.Name)
     public async Task<string[]> ListAsync() =>
         (await Client("list").RunAsync(Cancellation)).AssertExitCode(0).Output.Trim().Split(' ');
 
-    /// <summary>The objects of the namespace, with the status of Helm's records and the version of the pods.</summary>
+    /// <summary>The objects of the namespace, with their data, the status of Helm's records and the version of the pods.</summary>
     public async Task<string[]> ListObjectsAsync()
     {
         const string Types = "configmaps,secrets,pvc,services,deployments,statefulsets";
-        const string Fields =
-            "{.kind}/{.metadata.name}:{.metadata.labels.status}{.spec.template.metadata.labels.version}";
+        const string Line =
+            """{.kind}/{.metadata.name} {.metadata.labels.status}{.spec.template.metadata.labels.version} {.data}{"\n"}""";
         var objects = await site.KubectlAsync(
             "-n",
             space,
             "get",
             Types,
             "-o",
-            $"jsonpath={{range .items[*]}}{Fields} {{end}}"
+            $"jsonpath={{range .items[*]}}{Line}{{end}}"
         );
-        return objects.Split(' ');
+        return objects.Split('\n');
+    }
+
+    /// <summary>All contents and objects except the issues, once Gitea serves.</summary>
+    public async Task<string[]> ReadStateAsync()
+    {
+        await WaitUntilServingAsync();
+        return [.. await ListAsync(), .. await ListObjectsAsync()];
     }
 
     /// <summary>What the pods of both nodes have run since the last call, in order and without repetitions. Needs the value <c>witness</c>.</summary>
