@@ -17,7 +17,7 @@ public sealed class ChildProcess(IReadOnlyList<string> arguments, TimeProvider c
     /// <summary>Standard input. If the stream fails, the process is killed and the error is rethrown.</summary>
     public Stream Input { get; init; } = Stream.Null;
 
-    /// <summary>If set, the process gets no input until it prints this character on stderr. It then gets an empty line, and <see cref="Input"/>.</summary>
+    /// <summary>If set, the process gets no input until it prints this ASCII character on stdout. It then gets an empty line, and <see cref="Input"/>.</summary>
     public char? Prompt { get; init; }
 
     /// <summary>Whether the <see cref="Prompt"/> was answered. If not, nothing was read from <see cref="Input"/>.</summary>
@@ -52,14 +52,15 @@ public sealed class ChildProcess(IReadOnlyList<string> arguments, TimeProvider c
         using var late = new CancellationTokenSource(Timeout, clock);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, late.Token);
         var output = new BoundedText(OutputLimit);
-        var error = new BoundedText(OutputLimit, Prompt);
-        var results = Output is null
-            ? output.ReadAsync(process.StandardOutput.BaseStream)
-            : process.StandardOutput.BaseStream.CopyToAsync(Output, stop.Token);
+        var error = new BoundedText(OutputLimit);
         var complaints = error.ReadAsync(process.StandardError.BaseStream);
         try
         {
-            if (Prompt is null || await AnswerAsync(process, error.Prompted, stop.Token))
+            IsAnswered = Prompt is { } prompt && await AnswerAsync(process, prompt, output, stop.Token);
+            var results = Output is null
+                ? output.ReadAsync(process.StandardOutput.BaseStream)
+                : process.StandardOutput.BaseStream.CopyToAsync(Output, stop.Token);
+            if (Prompt is null || IsAnswered)
             {
                 await FeedAsync(process, stop.Token);
             }
@@ -114,15 +115,35 @@ public sealed class ChildProcess(IReadOnlyList<string> arguments, TimeProvider c
         return Process.Start(start)!;
     }
 
-    /// <returns>False if the process has exited instead.</returns>
-    private async Task<bool> AnswerAsync(Process process, Task prompted, CancellationToken cancellationToken)
+    /// <summary>Passes the output on until the prompt, and answers it.</summary>
+    /// <returns>False if the output has ended without a prompt.</returns>
+    private async Task<bool> AnswerAsync(
+        Process process,
+        char prompt,
+        BoundedText output,
+        CancellationToken cancellationToken
+    )
     {
-        await Task.WhenAny(prompted, process.WaitForExitAsync(cancellationToken));
-        cancellationToken.ThrowIfCancellationRequested();
-        IsAnswered =
-            prompted.IsCompleted
-            && await TryAsync(() => process.StandardInput.BaseStream.WriteAsync("\n"u8.ToArray(), cancellationToken));
-        return IsAnswered;
+        var buffer = new byte[4096];
+        for (int read; (read = await process.StandardOutput.BaseStream.ReadAsync(buffer, cancellationToken)) > 0; )
+        {
+            if (Output is null)
+            {
+                output.Append(buffer.AsSpan(0, read));
+            }
+            else
+            {
+                await Output.WriteAsync(buffer.AsMemory(0, read), cancellationToken);
+            }
+
+            if (buffer.AsSpan(0, read).Contains((byte)prompt))
+            {
+                await TryAsync(() => process.StandardInput.BaseStream.WriteAsync("\n"u8.ToArray(), cancellationToken));
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private async Task FeedAsync(Process process, CancellationToken cancellationToken)

@@ -9,14 +9,20 @@ public sealed class SshCommandLine(string name, SshAccess access, string program
 {
     // PATH is extended because sudo on RHEL and SUSE omits /usr/local, and non-root logins have no sbin.
     // $$ is the wrapper even inside $(…); field 5 of stat is the process group. 255 is ssh's own exit code for a failure.
-    // The command starts only when Dr has answered the first mark with a line. Until then, Dr knows that it can safely try again.
+    // The command starts only when Dr has answered the mark on stdout with a line. Until then, Dr knows that it can safely try again.
     private const string Wrapper = """
         LC_ALL=C; PATH=$PATH:/usr/sbin:/sbin:/usr/local/sbin:/usr/local/bin; export LC_ALL PATH
-        printf '\001%s\n' "$(read -r s </proc/$$/stat; set -- ${s##*) }; echo "$3")" >&2
+        printf '\001%s\n' "$(read -r s </proc/$$/stat; set -- ${s##*) }; echo "$3")" >&2; printf '\001\n'
         read -r s || exit 255
-        printf '\001\n'
         command -v "$1" >/dev/null 2>&1 || { printf '\001%s\n' absent >&2; exit 127; }
         "$@"; c=$?; [ $c -ne 255 ] || c=254; exit $c
+        """;
+
+    // Passwords and keys pass through these streams. sudo replaces a stream with a pipe of its own only in order to record it.
+    private const string Streams = "$(readlink /proc/$$/fd/0 /proc/$$/fd/1)";
+    private const string ThroughSudo = $$"""exec sudo -n -- /bin/sh -c "$0" sh "{{Streams}}" "$@" """;
+    private const string RefuseRecording = $$"""
+        [ -z "$1" ] || [ "$1" = "{{Streams}}" ] || { echo '{{SshFailure.Recorded}}' >&2; exit 1; }; shift
         """;
 
     // A socket path is limited to 107 bytes. `/dr-`, the digest, a dash and the 40 digits of %C take 57, and the temporary name under which
@@ -38,8 +44,9 @@ public sealed class SshCommandLine(string name, SshAccess access, string program
         bool isLongLived = false
     )
     {
-        string[] root = access.Sudo ? ["sudo", "-n", "--"] : [];
-        string[] remote = [.. root, "/bin/sh", "-c", Wrapper, "sh", .. arguments];
+        string[] remote = access.Sudo
+            ? ["/bin/sh", "-c", ThroughSudo, $"{RefuseRecording}\n{Wrapper}", .. arguments]
+            : ["/bin/sh", "-c", Wrapper, "sh", .. arguments];
         return
         [
             program,

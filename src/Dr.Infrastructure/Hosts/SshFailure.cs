@@ -7,6 +7,8 @@ public static class SshFailure
 {
     public const string ForwardRefused = "remote port forwarding failed";
 
+    internal const string Recorded = "sudo records the input or output of commands, which include passwords and keys";
+
     private const string Nameless = "Could not resolve";
 
     // Order matters: ssh reports an unreadable key even if the login succeeded with another key.
@@ -23,6 +25,10 @@ public static class SshFailure
         (
             ForwardRefused,
             "allow it for this user: `AllowTcpForwarding remote` in sshd_config, and no `restrict` or `no-port-forwarding` in authorized_keys"
+        ),
+        (
+            Recorded,
+            "add `Defaults:USER !log_input, !log_output` for that user to the host's sudoers (`visudo`), or log in as root"
         ),
         ("must have a tty", "remove `Defaults requiretty` from the host's sudoers (`visudo`), or log in as root"),
         ("a password is required", "allow that user to run sudo without a password, or log in as root"),

@@ -12,7 +12,7 @@ namespace Dr.Infrastructure.Hosts;
 /// </summary>
 /// <remarks>
 /// If the connection breaks, the command fails here but may keep running there. One that had not started is tried again. Exit code 255 of a
-/// command arrives as 254. There is no terminal: any prompt (a passphrase, an unknown host key, sudo's password) fails with a hint.
+/// command arrives as 254. Without a terminal, any prompt (a passphrase, an unknown host key, sudo's password) fails with a hint.
 /// </remarks>
 internal sealed partial class SshHost(string name, SshAccess access, TimeProvider clock, string program = "ssh") : IHost
 {
@@ -142,10 +142,10 @@ internal sealed partial class SshHost(string name, SshAccess access, TimeProvide
     {
         try
         {
-            var result = await child.RunAsync(EndThereAsync, cancellationToken);
+            var result = await child.RunAsync(error => EndThereAsync(child, error), cancellationToken);
             if (result is { ExitCode: SshFailed } && !child.IsAnswered && SshFailure.IsOfSharing(WithoutMarks(result)))
             {
-                result = await child.RunAsync(EndThereAsync, cancellationToken);
+                result = await child.RunAsync(error => EndThereAsync(child, error), cancellationToken);
             }
 
             return result switch
@@ -172,10 +172,20 @@ internal sealed partial class SshHost(string name, SshAccess access, TimeProvide
         }
     }
 
-    // Killing the local ssh would leave the command running on the host. If its group is unknown, it has not started, and never will.
-    private async Task EndThereAsync(Func<string> error)
+    // Killing the local ssh would leave the command running on the host.
+    private async Task EndThereAsync(ChildProcess child, Func<string> error)
     {
-        if (GroupOf(error()) is { } group)
+        if (!child.IsAnswered)
+        {
+            return;
+        }
+
+        var group = await new Poll(clock, s_ending, TimeSpan.FromMilliseconds(50)).UntilAsync(
+            () => Task.FromResult(GroupOf(error())),
+            found => found is not null,
+            CancellationToken.None
+        );
+        if (group is not null)
         {
             var kill = new ChildProcess(_line.Ending(group), clock) { Prompt = Mark, Timeout = s_ending };
             await kill.RunAsync(CancellationToken.None);

@@ -41,12 +41,14 @@ public sealed class SshHostTests(LabFixture lab) : HostConformance
     }
 
     /// <summary>As on RHEL and SUSE, where bash reads all of <c>.bashrc</c> for commands too.</summary>
-    [Fact]
-    public async Task A_login_shell_greeting_is_not_part_of_the_command_output()
+    [Theory]
+    [InlineData("echo Welcome")]
+    [InlineData("exec 2>/dev/null")]
+    public async Task What_a_login_shell_prints_or_redirects_does_not_affect_the_command_output(string login)
     {
         const string Read = "/home/engineer/.bashrc";
-        const string Greet = $"mv {Read} {Read}.old; echo 'echo Welcome; export GREETED=yes' >{Read}";
-        await Target.Host.RunAsync(HostCommand.Shell(Greet), Cancellation);
+        var greet = $"mv {Read} {Read}.old; echo '{login}; export GREETED=yes' >{Read}";
+        await Target.Host.RunAsync(HostCommand.Shell(greet), Cancellation);
         var host = lab.Lab.Host("node1", access => access with { User = "engineer" });
 
         var output = await host.RunAsync(HostCommand.Shell("""echo "$GREETED" """), Cancellation);
@@ -85,6 +87,33 @@ public sealed class SshHostTests(LabFixture lab) : HostConformance
 
         Assert.True(broken.IsUnreachable);
         Assert.Equal("started\n", (await host.RunAsync(HostCommand.Shell("cat once; rm once"), Cancellation)).Output);
+    }
+
+    [Theory]
+    [InlineData("log_input", true)]
+    [InlineData("log_output", true)]
+    [InlineData("use_pty, logfile=/var/tmp/sudo.log", false)]
+    public async Task No_secret_passes_through_a_sudo_that_records_it(string defaults, bool isRefused)
+    {
+        const string Sudoers = "/etc/sudoers.d/recording";
+        var configure = $"echo 'Defaults {defaults}, iolog_dir={_folder}, !compress_io' >{Sudoers}";
+        await Target.Host.RunAsync(HostCommand.Shell(configure), Cancellation);
+        var host = lab.Lab.Host("node1", access => access with { User = "engineer", Sudo = true });
+
+        var error = await Record.ExceptionAsync(() =>
+            host.RunAsync(new HostCommand(["cat"]) { Input = "s3cret" }, Cancellation)
+        );
+
+        var found = await Target.Host.RunAsync(
+            HostCommand.Shell($"rm {Sudoers}; grep -rls s3cret {_folder}"),
+            Cancellation
+        );
+        Assert.Equal("", found.Output);
+        Assert.Equal(isRefused, error is not null);
+        Assert.Equal(
+            isRefused,
+            error is HostException refusal && refusal.Hint!.Contains("!log_input", StringComparison.Ordinal)
+        );
     }
 
     [Fact]
