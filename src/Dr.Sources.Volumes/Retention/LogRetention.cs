@@ -66,20 +66,19 @@ internal sealed class LogRetention(SourceStorage storage)
         var bases = (
             from entry in listing.Points
             where entry.State != PointState.Suspect && entry.Point.CompletedAt >= chain.Facts.Since
-            let end = chain.BaseIn(VolumesFacts.Of(entry.Point.Manifest).Snapshots)?.LogEnd
-            where end?.Offset >= first.From.Offset
-            select (entry.Point, End: end)
+            let server = chain.BaseIn(VolumesFacts.Of(entry.Point.Manifest).Snapshots)
+            where server?.LogEnd?.Offset >= first.From.Offset
+            select (entry.Point, Server: server)
         ).ToList();
         if (bases.Find(candidate => candidate.Point.CompletedAt <= oldest) is ({ } point, { } start))
         {
-            return new(
-                new(
-                    chain.Segments,
-                    point.Id,
-                    (await chain.SeekAsync(_segments, start, cancellationToken) ?? chain.Last).Number
-                ),
-                null
+            // A replay needs the log after the backup's position. Readers of the coverage also need the segment with its moment.
+            var firstKept = await _segments.SeekAsync(
+                chain.Segments,
+                header => LogFacts.EndOf(header).IsAfter(start.LogEnd!) || header.Until >= start.Moment,
+                cancellationToken
             );
+            return new(new(chain.Segments, point.Id, (firstKept ?? chain.Last).Number), null);
         }
 
         // A restore takes its keys and objects from a point before its moment.

@@ -74,6 +74,7 @@ internal sealed class ProtectionStages(JourneySite site)
 
         Assert.NotEmpty(snapshots.Except(await ListSnapshotsAsync()));
         await AssertPointsWholeAsync("");
+        await site.AwaitCoveredAsync();
         await AssertPointsWholeAsync("--store offsite");
         Assert.Equal(["Attachments"], await TitlesAsync(_firstProven));
         Assert.Equal((await site.Shop.ListIssuesAsync()).Order(), await TitlesAsync("latest --at now"));

@@ -152,6 +152,24 @@ public sealed class LogStoreTests(SharedApiServer servers) : LogSite(servers)
         Assert.Equal("", await Fixture.ShellAsync("find wal/ data/ -name '.dr-*'"));
     }
 
+    /// <summary>A backup switches to a new WAL file, so a segment ends exactly where the replay starts, but after the backup's moment.</summary>
+    [Fact]
+    public async Task A_log_that_was_pruned_up_to_the_newest_backup_is_not_reported_as_damaged()
+    {
+        Fixture.Programs.Reconfigure("every: 1s", "every: 1s, keep: 10s");
+        await using var server = await StartFollowedAsync();
+        await Fixture.BackUpAsync();
+        await PauseAsync(10);
+        await SqlAsync(server, "INSERT INTO item VALUES (0)");
+        await CatchUpAsync();
+
+        await Fixture.RunAsync(0, "dr-service prune production");
+
+        var cluster = (await Fixture.RunAsync(3, "dr-restore status --json")).Json["clusters"]![0]!;
+        Assert.True(HeaderOf(Segments[0]).Number > 1);
+        Assert.DoesNotContain(cluster["findings"]!.AsArray(), finding => $"{finding!["code"]}" == "continuous.damaged");
+    }
+
     [Fact]
     public async Task The_documented_script_restores_the_log_across_a_promotion_with_stock_tools()
     {
