@@ -67,6 +67,8 @@ public sealed partial class HostScriptTests
         "ssh-keygen in PackagedService",
         "nc in probe-links.sh",
         "nc in SourceReach",
+        // only with `sudo: true`; SshFailure reports that it is missing
+        "sudo in SshCommandLine",
         // only a faster alternative to sha256sum
         "openssl in SshHost",
         // identifies the program that listens on a port, and reports round-trip times
