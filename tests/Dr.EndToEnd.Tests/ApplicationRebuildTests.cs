@@ -41,7 +41,7 @@ public sealed class ApplicationRebuildTests : IAsyncDisposable
             ["broken"],
             Applications(partial).Where(each => each["answeredAt"] is null).Select(each => $"{each["name"]}")
         );
-        Assert.Contains("volumes.restore-failed broken/data-app-0", KubeadmSite.Problems(partial));
+        Assert.Contains("volumes.restore-failed broken/data-app-0", RebuildReport.Problems(partial));
         Assert.Equal(["disk content", "early content", "media content"], await StartsAsync());
 
         Directory.Move(_site.File("packs"), Packs);
@@ -146,7 +146,7 @@ public sealed class ApplicationRebuildTests : IAsyncDisposable
         await _site.EventuallyAsync("ssh", "2", "journalctl -b -u kubelet | grep 'NodeAffinity check failed'");
         Assert.Equal(["early content"], await StartsAsync());
 
-        var backup = KubeadmSite.Problems((await RunAsync(3, "dr-service backup prod --json")).Json);
+        var backup = RebuildReport.Problems((await RunAsync(3, "dr-service backup prod --json")).Json);
         Assert.Contains("volumes.not-captured media/data-app-0", backup);
         Assert.Contains("volumes.not-captured disk/data-app-0", backup);
     }

@@ -36,7 +36,7 @@ public sealed class KubeadmLayoutTests : IAsyncDisposable
         await _site.LabAsync("join", "8");
         await _site.EventuallyAsync("kubectl", "get", "node", "node8");
         var rollback = (await _site.RunAsync($"{Run} --in-place")).AssertExitCode(3).Json;
-        Assert.Equal(["kubeadm.node-disconnected node8"], KubeadmSite.Problems(rollback));
+        Assert.Equal(["kubeadm.node-disconnected node8"], RebuildReport.Problems(rollback));
         await _site.LabAsync("off", "10");
 
         Assert.Equal("", await _site.EventuallyAsync("kubectl", "get", "configmap", "later", "--ignore-not-found"));

@@ -44,7 +44,7 @@ public sealed class KubeadmTests : IAsyncDisposable
             .Json;
 
         Assert.Equal("10.78.0.12:6443", (string?)inventory.Json["endpoint"]);
-        Assert.Empty(KubeadmSite.Problems(report));
+        Assert.Empty(RebuildReport.Problems(report));
         Assert.Equal(volume, await _site.VolumeAsync(2));
         // The pod has started once on each machine, and found its files on the second.
         Assert.Matches(

@@ -80,7 +80,7 @@ public sealed class KubeadmUntidyTests : IAsyncDisposable
             .AsArray()
             .ToLookup(finding => $"{finding!["code"]} {finding["subject"]}", finding => $"{finding!["message"]}");
 
-        Assert.Equal(["kubeadm.pod-lost default/bare"], KubeadmSite.Problems(report));
+        Assert.Equal(["kubeadm.pod-lost default/bare"], RebuildReport.Problems(report));
         Assert.Single(findings["kubeadm.node-removed node1"]);
         Assert.Single(findings["kubeadm.node-removed node5"]);
         Assert.Single(findings["kubeadm.webhook-suspended guard"]);

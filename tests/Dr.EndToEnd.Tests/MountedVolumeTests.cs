@@ -156,7 +156,7 @@ public sealed class MountedVolumeTests : IAsyncDisposable
         var report = (await _site.RunAsync($"dr-restore resume {_site.NewestRun} --json")).AssertExitCode(0).Json;
 
         Assert.Equal(["default/data-db-0 reached", "media/photos reached", "media/archive kept"], Rows(report));
-        Assert.Empty(KubeadmSite.Problems(report));
+        Assert.Empty(RebuildReport.Problems(report));
         await _site.DeleteRecordAsync(record);
         Assert.Equal((photos, newer), await DigestsAsync("media", machine: 2));
     }

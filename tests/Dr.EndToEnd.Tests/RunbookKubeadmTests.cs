@@ -64,7 +64,7 @@ public sealed class RunbookKubeadmTests(RunbookKubeadmTests.LostCluster lost)
         await site.KillAfterAsync(resume, "kubeadm/join@");
         var report = (await site.RunAsync(resume)).AssertExitCode(0).Json;
 
-        Assert.Empty(KubeadmSite.Problems(report));
+        Assert.Empty(RebuildReport.Problems(report));
         Assert.Equal(lost.Volume, await site.VolumeAsync(11));
         Assert.Equal(
             (5, 20),

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Dr.EndToEnd.Tests.Kit.Runbooks;
 using Dr.Testing.Servers;
 
@@ -264,18 +263,6 @@ internal sealed class KubeadmSite : IAsyncDisposable
         );
         TestContext.Current.TestOutputHelper?.WriteLine($"{space}/{pod}:\n{log.Output}{log.Error}");
     }
-
-    /// <summary>The findings of the restored cluster that make a run degraded, each as <c>CODE SUBJECT</c>.</summary>
-    public static string[] Problems(JsonNode report) =>
-        [
-            .. report["findings"]!
-                .AsArray()
-                .Where(finding =>
-                    $"{finding!["severity"]}" != "notice"
-                    && $"{finding["code"]}".Split('.')[0] is "kubeadm" or "etcd" or "volumes"
-                )
-                .Select(finding => $"{finding!["code"]} {finding["subject"]}"),
-        ];
 
     public async ValueTask DisposeAsync()
     {
