@@ -153,20 +153,25 @@ public sealed class GiteaRollbackTests : IAsyncDisposable
 
     private async Task<string> MomentBeforeUpgradeAsync()
     {
+        const string Upgrade = "helm upgrade gitea/gitea, revision 1 to 2:";
         var history = "";
         await Waiting.UntilAsync(
             "the whole upgrade is stored",
             Waiting.WaitTimeout,
             async _ =>
                 (history = (await RunAsync(0, "dr-restore history namespace/gitea")).Output).Contains(
-                    "helm upgrade gitea/gitea, revision 1 to 2:",
+                    Upgrade,
                     StringComparison.Ordinal
                 ),
             Cancellation
         );
-        return Assert
-            .Single(history.Split('\n'), line => line.Contains("  --at", StringComparison.Ordinal))
-            .Split("  ")[1];
+
+        // The earlier entries are those of the dropped table. All changes of the upgrade are one entry.
+        var fromUpgrade = history
+            .Split('\n')
+            .Where(line => line.Contains("  --at", StringComparison.Ordinal))
+            .SkipWhile(line => !line.Contains(Upgrade, StringComparison.Ordinal));
+        return Assert.Single(fromUpgrade).Split("  ")[1];
     }
 
     private async Task AssertStateAsync(string[] state, params string[] versions)
