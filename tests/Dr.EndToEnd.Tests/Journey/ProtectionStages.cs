@@ -84,9 +84,11 @@ internal sealed class ProtectionStages(JourneySite site)
     internal static async Task AssertPrivateKeysAsync(JourneySite site)
     {
         Assert.Equal("600 root", await site.User.RunAsync("stat -c '%a %U' /etc/dr/rescue-kit.tar"));
+
+        // The service runs, so files such as those of a proof's sandbox may disappear during the search.
         Assert.Equal(
             "/etc/dr/keys/prover.age /etc/dr/rescue-kit.tar",
-            await site.User.RunAsync("grep -rl AGE-SECRET-KEY /etc/dr /var/lib/dr | sort | xargs")
+            await site.User.RunAsync("{ grep -rls AGE-SECRET-KEY /etc/dr /var/lib/dr || true; } | sort | xargs")
         );
     }
 
