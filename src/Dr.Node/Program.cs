@@ -18,9 +18,10 @@ internal static class Program
             case [NodeCommands.Version]:
                 return 0;
             case [NodeCommands.Serve, var seconds]:
+                FreezeRecord.ThawAbandoned();
                 return new Supervisor(TimeSpan.FromSeconds(long.Parse(seconds))).Run();
-            case [ThawGuard.Command, var milliseconds, .. var groups]:
-                return ThawGuard.Run(TimeSpan.FromMilliseconds(long.Parse(milliseconds)), groups);
+            case [ThawGuard.Command, var milliseconds, var record, .. var groups]:
+                return ThawGuard.Run(TimeSpan.FromMilliseconds(long.Parse(milliseconds)), record, groups);
             case [NodeCommands.PrintUntil, var directory, var name, var position]:
                 return FilePrinter.PrintUntil(directory, name, long.Parse(position));
             case [FilePrinter.PrintHeldCommand, var path, var length, var digest]:

@@ -33,7 +33,7 @@ public sealed class FreezeTests : IAsyncLifetime
         await _node.ShellAsync(IsFrozen);
 
         await FailureOfAsync(
-            _node.Program.RequestAsync(new FreezeContainers([_id], TimeSpan.FromMinutes(1)), Cancellation)
+            _node.Program.RequestAsync(new FreezeContainers([_id], TimeSpan.FromMinutes(1), _id), Cancellation)
         );
         await _node.ShellAsync(IsFrozen);
 
@@ -63,6 +63,22 @@ public sealed class FreezeTests : IAsyncLifetime
         await _node.ShellAsync($"{IsFrozen}; kill -KILL {process.Output}");
 
         await _node.UntilAsync($"! {IsFrozen}");
+        Assert.Empty(await TakeAbandonedAsync(_id));
+    }
+
+    [Fact]
+    public async Task If_its_guard_is_killed_too_the_next_session_thaws_it_and_its_owner_learns_that_once()
+    {
+        await using var session = await FreezeAsync(TimeSpan.FromMinutes(10));
+        var process = (await session.RunAsync(new RunProgram(["sh", "-c", "echo $PPID"]), null, Cancellation)).Output;
+        await _node.ShellAsync($"kill -KILL $(pgrep -P {process.Trim()}); kill -KILL {process}");
+        await _node.UntilAsync($"test ! -e /proc/{process.Trim()}/exe");
+
+        Assert.Empty(await TakeAbandonedAsync("other"));
+
+        await _node.ShellAsync($"! {IsFrozen}");
+        Assert.Single(await TakeAbandonedAsync(_id));
+        Assert.Empty(await TakeAbandonedAsync(_id));
     }
 
     public async ValueTask DisposeAsync()
@@ -73,10 +89,13 @@ public sealed class FreezeTests : IAsyncLifetime
         await _node.DisposeAsync();
     }
 
+    private async Task<IReadOnlyList<DateTimeOffset>> TakeAbandonedAsync(string owner) =>
+        (await _node.Program.RequestAsync(new TakeAbandonedFreezes(owner), Cancellation)).Times;
+
     private async Task<NodeSession> FreezeAsync(TimeSpan limit)
     {
         var session = _node.Program.Start(new SessionOptions());
-        await session.RequestAsync(new FreezeContainers([_id], limit), Cancellation);
+        await session.RequestAsync(new FreezeContainers([_id], limit, _id), Cancellation);
         return session;
     }
 }

@@ -10,16 +10,19 @@ internal sealed class ContainerFreeze : IDisposable
     private static readonly TimeSpan s_guardEnding = TimeSpan.FromSeconds(5);
 
     private readonly List<FreezerGroup> _groups;
+    private readonly FreezeRecord _record;
     private readonly Process _guard;
 
     /// <summary>Finds the containers and starts the guard. Freezes nothing yet.</summary>
     public ContainerFreeze(FreezeContainers request)
     {
         _groups = [.. request.Ids.Select(FindThawed)];
+        _record = new FreezeRecord(request.Owner, _groups);
         string[] arguments =
         [
             ThawGuard.Command,
             $"{(long)request.Limit.TotalMilliseconds}",
+            _record.Path,
             .. _groups.Select(group => group.Path),
         ];
 
@@ -62,6 +65,7 @@ internal sealed class ContainerFreeze : IDisposable
     /// <returns>Whether the containers were frozen until now.</returns>
     public bool Thaw()
     {
+        using var record = _record;
         _guard.StandardInput.BaseStream.Dispose();
         if (_guard.WaitForExit(s_guardEnding) && _guard.ExitCode == ThawGuard.ThawedOnRequest)
         {

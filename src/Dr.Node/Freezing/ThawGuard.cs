@@ -15,7 +15,8 @@ internal static class ThawGuard
 
     private const int ThawedEarly = 1;
 
-    public static int Run(TimeSpan limit, IEnumerable<string> paths)
+    /// <param name="record">The path of its <see cref="FreezeRecord"/>.</param>
+    public static int Run(TimeSpan limit, string record, IEnumerable<string> paths)
     {
         // Dr kills the process group of a session that does not end.
         _ = Libc.StartSession();
@@ -33,6 +34,12 @@ internal static class ThawGuard
         foreach (var path in paths)
         {
             new FreezerGroup(path).Thaw();
+        }
+
+        // Otherwise the first process may still be freezing groups.
+        if (exitCode == ThawedOnRequest)
+        {
+            File.Delete(record);
         }
 
         return exitCode;

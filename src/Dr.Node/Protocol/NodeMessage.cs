@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 namespace Dr.Node.Protocol;
 
 /// <summary>A message between Dr and dr-node. Dr runs only the dr-node of its own build, so messages are not versioned.</summary>
+[JsonDerivedType(typeof(AbandonedFreezes), nameof(AbandonedFreezes))]
 [JsonDerivedType(typeof(AddBaseline), nameof(AddBaseline))]
 [JsonDerivedType(typeof(ChangesRead), nameof(ChangesRead))]
 [JsonDerivedType(typeof(CloseVolume), nameof(CloseVolume))]
@@ -55,6 +56,7 @@ namespace Dr.Node.Protocol;
 [JsonDerivedType(typeof(SettleFiles), nameof(SettleFiles))]
 [JsonDerivedType(typeof(SpaceReserved), nameof(SpaceReserved))]
 [JsonDerivedType(typeof(SqliteCopied), nameof(SqliteCopied))]
+[JsonDerivedType(typeof(TakeAbandonedFreezes), nameof(TakeAbandonedFreezes))]
 [JsonDerivedType(typeof(ThawContainers), nameof(ThawContainers))]
 [JsonDerivedType(typeof(TrackVolume), nameof(TrackVolume))]
 [JsonDerivedType(typeof(UsableSpace), nameof(UsableSpace))]

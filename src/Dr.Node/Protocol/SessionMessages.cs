@@ -51,7 +51,14 @@ public sealed record SpaceReserved(string Directory, string Scratch) : NodeMessa
 
 /// <summary>Freezes containers until <see cref="ThawContainers"/>, the time limit or the end of the session.</summary>
 /// <param name="Ids">Without the name of the runtime.</param>
-public sealed record FreezeContainers(IReadOnlyList<string> Ids, TimeSpan Limit) : NodeRequest<Done>;
+/// <param name="Owner">The namespace of their pods.</param>
+public sealed record FreezeContainers(IReadOnlyList<string> Ids, TimeSpan Limit, string Owner) : NodeRequest<Done>;
+
+/// <summary>Each session begins by ending the freezes that killed sessions have left. This returns those of one owner, once.</summary>
+public sealed record TakeAbandonedFreezes(string Owner) : NodeRequest<AbandonedFreezes>;
+
+/// <param name="Times">When each began.</param>
+public sealed record AbandonedFreezes(IReadOnlyList<DateTimeOffset> Times) : NodeMessage;
 
 /// <summary>Fails with <see cref="FailureKind.Thawed"/> if they were thawed earlier.</summary>
 public sealed record ThawContainers : NodeRequest<Done>;

@@ -54,6 +54,7 @@ internal sealed class Session(Action<Frame> send, Action<Failure> end, Cancellat
             MeasureSpace request => SpaceReservation.Measure(request.Space, cancellationToken),
             FreezeContainers request => Do(() => Freeze(request)),
             ThawContainers => Do(Thaw),
+            TakeAbandonedFreezes request => FreezeRecord.TakeThawed(request.Owner),
 
             OpenVolume request => Open(request),
             CloseVolume => Do(Close),

@@ -29,13 +29,13 @@ internal sealed class NamespaceCopy(
     /// <summary>The last capture, if this one has not opened the repository: its password still applies.</summary>
     public NamespaceCapture? PasswordHolder => Repository is null ? last : null;
 
-    /// <summary>About the repository.</summary>
+    /// <summary>About the repository and the nodes.</summary>
     public List<Finding> Findings { get; } = [];
 
     /// <summary>The markers to end after the commit.</summary>
     public List<WorkMarker> Finished { get; } = [];
 
-    private string Step => $"volumes/{space}";
+    private string Step => NodeCopies.StepOf(space);
 
     private IEnumerable<VolumeSnapshot> Earlier => _volumes.Select(wanted => wanted.Earlier).OfType<VolumeSnapshot>();
 
@@ -96,15 +96,17 @@ internal sealed class NamespaceCopy(
 
         // After a repair, restic must look at every file to store the lost data again.
         var isIntact = !survey.Site.MayHaveDamage && !indexes.ListsWithoutIndex.Any() && indexes.InUse.Any();
-        var nodes = new NodeCopies(options, context, survey, restic, writer, Step, cancellationToken);
+        var nodes = new NodeCopies(options, context, survey, restic, writer, space, cancellationToken);
         var volumes = _volumes.ConvertAll(wanted => wanted with { TrustsEarlier = isIntact });
         var images = new ImageCopies(nodes, restic.Files, options.Engines, volumes);
         var copy = new ApplicationCopy(context, nodes, new ServerFinder(options, survey), images, cancellationToken);
         var results = await copy.RunAsync(volumes);
+        Findings.AddRange(nodes.Findings);
         if (options.PrecedesStop)
         {
             await nodes.PreloadAsync(results);
         }
+
         var health = new ResticHealth(restic, _storage);
         var snapshots = SnapshotsOf(results).ToList();
         var usedIndexes = indexes.InUse.Concat(writer.Written.Keys).Where(file => file.Type == ResticFile.Index);

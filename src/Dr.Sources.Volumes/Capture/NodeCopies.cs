@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Modules.Sources;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Databases;
@@ -16,11 +17,18 @@ internal sealed class NodeCopies(
     VolumeSurvey survey,
     LocalRestic restic,
     ResticWriter writer,
-    string step,
+    string space,
     CancellationToken cancellationToken
 )
 {
     private readonly ConcurrentDictionary<string, Lazy<Task<VolumeCopy>>> _nodes = new();
+
+    public string Namespace => space;
+
+    /// <summary>About the nodes that were prepared.</summary>
+    public ConcurrentQueue<Finding> Findings { get; } = [];
+
+    public static string StepOf(string space) => $"volumes/{space}";
 
     /// <exception cref="DrException">The node is unknown, cannot be reached, or cannot run restic and dr-node.</exception>
     public Task<VolumeCopy> OnAsync(string? node) =>
@@ -80,9 +88,14 @@ internal sealed class NodeCopies(
     private async Task<VolumeCopy> PrepareAsync(string? name)
     {
         var program = await survey.Site.InstallNodeProgramAsync(name, cancellationToken);
+        foreach (var finding in await PodFreeze.FindAbandonedAsync(program, space, cancellationToken))
+        {
+            Findings.Enqueue(finding);
+        }
+
         await survey.Site.InstallResticAsync(program.Host, cancellationToken);
         var node = new NodeRestic(program.Host, options.Directory, restic, context.Random);
         var backup = new NodeBackup(node, program, writer, options.Tools, options.CopyTimeout, context.Progress);
-        return new VolumeCopy(new SessionHost(backup, step, context.Clock), options.Engines, survey.Cluster);
+        return new VolumeCopy(new SessionHost(backup, StepOf(space), context.Clock), options.Engines, survey.Cluster);
     }
 }

@@ -94,6 +94,7 @@ internal sealed class PausedSearch(NodeCopies nodes, MomentSearch search, Cancel
             .Select(same =>
                 PodFreeze.StartAsync(
                     same.Key.Backup.Program,
+                    nodes.Namespace,
                     same.SelectMany(paused => paused.Pods),
                     same.Min(paused => paused.Timeout),
                     cancellationToken

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Nodes;
 using Dr.Node.Protocol;
@@ -13,6 +14,7 @@ internal sealed partial class PodFreeze(NodeSession session, TimeSpan limit) : I
     /// <exception cref="DrException">They are not frozen.</exception>
     public static async Task<PodFreeze> StartAsync(
         NodeProgram node,
+        string space,
         IEnumerable<ClusterPod> pods,
         TimeSpan limit,
         CancellationToken cancellationToken
@@ -30,7 +32,7 @@ internal sealed partial class PodFreeze(NodeSession session, TimeSpan limit) : I
         var session = node.Start(new SessionOptions());
         try
         {
-            await session.RequestAsync(new FreezeContainers(ids, limit), cancellationToken);
+            await session.RequestAsync(new FreezeContainers(ids, limit, space), cancellationToken);
             return new PodFreeze(session, limit);
         }
         catch (NodeException exception)
@@ -47,6 +49,23 @@ internal sealed partial class PodFreeze(NodeSession session, TimeSpan limit) : I
             await session.DisposeAsync();
             throw;
         }
+    }
+
+    /// <returns>A finding for each freeze of the namespace's pods that a killed session has left. The node has ended those.</returns>
+    public static async Task<IEnumerable<Finding>> FindAbandonedAsync(
+        NodeProgram node,
+        string space,
+        CancellationToken cancellationToken
+    )
+    {
+        var abandoned = await node.RequestAsync(new TakeAbandonedFreezes(space), cancellationToken);
+        return abandoned.Times.Select(time => new Finding(
+            Severity.Warning,
+            Codes.Volumes.HookFailed,
+            space,
+            $"its pods on {node.Host.Name} stayed frozen after the pause of {HumanText.Time(time)}, because dr-node was killed; Dr has thawed them",
+            "check the application, and find out what has killed dr-node on that node"
+        ));
     }
 
     /// <exception cref="DrException">The node had thawed them already, or the session has ended.</exception>
