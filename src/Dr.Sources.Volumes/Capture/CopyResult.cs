@@ -32,6 +32,9 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
     /// <inheritdoc cref="PassResult.IsSameAsParent"/>
     public bool IsSameAsParent { get; init; }
 
+    /// <inheritdoc cref="PassResult.ReadAt"/>
+    public DateTimeOffset? ReadAt { get; init; }
+
     /// <summary>Its files are a state that existed, apart from the <see cref="Covered"/> ones.</summary>
     public bool IsConverged { get; init; }
 

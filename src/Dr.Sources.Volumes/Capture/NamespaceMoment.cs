@@ -43,6 +43,11 @@ internal sealed class NamespaceMoment(
     private static bool TakesPart(CopyResult pass) =>
         pass is { Fresh.IsIncomplete: false, HasHook: false } && pass.Mount?.Pod.IsHelper != true;
 
+    // Volumes that have not changed since their last backup had this state when the first pass began. A single volume that has changed
+    // before its pass, and not during it, had it only from then on.
+    private DateTimeOffset MomentAtRest(IEnumerable<CopyResult> passes) =>
+        passes.Where(TakesPart).Max(pass => pass.ReadAt) ?? startedAt;
+
     private async Task<MomentResult> AttemptAsync(
         Dictionary<string, CopyResult> passes,
         CancellationToken cancellationToken
@@ -53,9 +58,8 @@ internal sealed class NamespaceMoment(
         var tracked = passes
             .Values.Where(pass => TakesPart(pass) && pass.Baseline is not null && !pass.Covered.Contains(""))
             .ToList();
-        // Volumes that have not changed since their last backup had this state when the first pass began.
         var isAtRest = servers.Count == 0 && tracked.TrueForAll(pass => pass.IsSameAsParent);
-        var moment = isAtRest ? startedAt : await attempt.RunAsync(tracked);
+        var moment = isAtRest ? MomentAtRest(passes.Values) : await attempt.RunAsync(tracked);
         var volumes = attempt.Results.UnionBy(passes.Values, result => result.Name);
         return new MomentResult(volumes.ToDictionary(result => result.Name, WithMoment), search.Marks, attempt.Failed);
 

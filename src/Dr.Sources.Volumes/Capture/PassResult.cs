@@ -38,6 +38,9 @@ internal sealed record PassResult
     /// <summary>No file has changed since the last snapshot, so restic did not run.</summary>
     public bool IsSameAsParent { get; init; }
 
+    /// <summary>A time between its two listings; null if restic has not run.</summary>
+    public DateTimeOffset? ReadAt { get; init; }
+
     /// <summary>Null if it did not run.</summary>
     public HostResult? Restic { get; init; }
 

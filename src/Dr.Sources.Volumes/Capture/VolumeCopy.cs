@@ -42,7 +42,7 @@ internal sealed class VolumeCopy(SessionHost node, EngineCatalog engines, Cluste
                 request.HasHook ? 2 * wanted.Hook!.Timeout : TimeSpan.Zero,
                 (session, stop) =>
                 {
-                    started = new VolumePass(session, engines, request);
+                    started = new VolumePass(session, engines, request, node.Clock);
                     return started.RunAsync(stop);
                 },
                 cancellationToken
@@ -66,6 +66,7 @@ internal sealed class VolumeCopy(SessionHost node, EngineCatalog engines, Cluste
             Scan = pass.Scan,
             Baseline = pass.Baseline,
             IsSameAsParent = pass.IsSameAsParent,
+            ReadAt = pass.ReadAt,
             IsHalfRestored = pass.IsHalfRestored,
             IsAbsent = pass.IsAbsent(isMount: mount is not null),
         };

@@ -9,7 +9,7 @@ using Dr.Sources.Volumes.Restic;
 namespace Dr.Sources.Volumes.Capture;
 
 /// <summary>One pass over a volume on its node: a listing, restic between the hooks, and a second listing that shows what changed.</summary>
-internal sealed class VolumePass(BackupSession session, EngineCatalog engines, PassRequest request)
+internal sealed class VolumePass(BackupSession session, EngineCatalog engines, PassRequest request, TimeProvider clock)
 {
     private bool _hasDeferredHook;
 
@@ -77,6 +77,7 @@ internal sealed class VolumePass(BackupSession session, EngineCatalog engines, P
             await Node.RequestAsync(new SettleFiles(FileScan.OwnDirectories), cancellationToken);
         }
 
+        var readAt = clock.GetUtcNow();
         var restic = await session.BackUpAsync(
             request.Volume.IsMount ? Path.GetDirectoryName(path)! : "/",
             [.. request.Options, .. Exclusions(path), "--", target],
@@ -96,6 +97,7 @@ internal sealed class VolumePass(BackupSession session, EngineCatalog engines, P
         return result with
         {
             Restic = restic,
+            ReadAt = readAt,
             Scan = scan,
         };
     }

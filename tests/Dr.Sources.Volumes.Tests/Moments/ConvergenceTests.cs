@@ -54,6 +54,18 @@ public sealed class ConvergenceTests(SharedApiServer servers) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_moment_of_a_second_pass_is_not_before_the_files_that_it_has()
+    {
+        await _lab.ShellAsync("mkdir -p data/a/b; echo 1 >data/a/b/missed");
+        _restic.BeforeBackup($"touch {_lab.PathOf("data/a")}; set -- --exclude=missed \"$@\"");
+
+        await _lab.BackUpAsync();
+
+        var moment = (DateTimeOffset?)(await SnapshotsAsync(_lab))[0]!["moment"];
+        Assert.True(moment?.UtcDateTime >= Directory.GetLastWriteTimeUtc(_lab.PathOf("data/a")), $"{moment:O}");
+    }
+
+    [Fact]
     public async Task Logs_on_two_nodes_do_not_prevent_the_moment_even_if_they_do_not_fit_on_the_node()
     {
         await _lab.AddAsync("other", node: "b");
