@@ -51,6 +51,6 @@ public sealed record CatalogListing(
             Codes.Point.ManifestLost,
             id.ToString(),
             $"the artifacts of {id} exist but its manifest is missing: something other than Dr removed it",
-            "restore manifest.json and its signature from an older version in the bucket or from a copy of the store, or remove the folder manually"
+            "restore manifest.json and its signature from an older version in the bucket or from a copy of the store; if neither has them, move the folder out of the store, because stock tools can still read its files"
         );
 }

@@ -1,6 +1,7 @@
 using Dr.Modules.Restores;
 using Dr.Segments;
 using Dr.Sources.Kubernetes.Planning;
+using Dr.Sources.Kubernetes.Recovery;
 
 namespace Dr.History.Undo;
 
@@ -33,7 +34,7 @@ internal sealed record SideEffect(ObjectState Change, ObjectState? Before, Objec
         }
 
         return Before is null
-            ? "if it is not wanted, delete it with kubectl"
+            ? Terminations.DeleteAfterBackup("`kubectl delete`")
             : $"`dr-restore restore {name} {option} --overwrite` undoes that";
     }
 }

@@ -27,7 +27,7 @@ internal static class FileSystemErrorMap
             Posix.EEXIST => new StoreException(
                 StoreErrorKind.AlreadyExists,
                 $"cannot {attempt} {path}: it exists, and objects are written once",
-                "use another key, or delete the object first if it is not needed",
+                "use another key",
                 error
             ),
             Posix.ENOSPC or Posix.EDQUOT or Posix.EFBIG => new StoreException(

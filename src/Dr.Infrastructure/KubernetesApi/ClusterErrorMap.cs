@@ -79,7 +79,7 @@ public static class ClusterErrorMap
                 "grant the missing permission: `dr-service rbac` prints the role; quotas and admission control use the same status code",
             ClusterErrorKind.Forbidden => "grant the missing permission: `dr-service rbac` prints the role",
             ClusterErrorKind.NotFound => "check what exists: kubectl api-resources, kubectl get",
-            ClusterErrorKind.AlreadyExists => "delete the object, or configure how to handle existing objects",
+            ClusterErrorKind.AlreadyExists => "configure how to handle existing objects",
             ClusterErrorKind.Conflict => "try again; another client is changing the object",
             ClusterErrorKind.Expired => "try again; a larger page takes fewer requests",
             ClusterErrorKind.Invalid =>

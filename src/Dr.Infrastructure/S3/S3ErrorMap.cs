@@ -144,10 +144,7 @@ internal sealed class S3ErrorMap(S3StoreOptions options, TimeProvider clock)
         status switch
         {
             HttpStatusCode.NotFound => (StoreErrorKind.NotFound, "list the store to see which objects it holds"),
-            HttpStatusCode.PreconditionFailed => (
-                StoreErrorKind.AlreadyExists,
-                "use another key, or delete the object first if it is not needed"
-            ),
+            HttpStatusCode.PreconditionFailed => (StoreErrorKind.AlreadyExists, "use another key"),
             HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => (
                 StoreErrorKind.Denied,
                 "grant these credentials the permissions listed in deploy/s3/README.md, or use other credentials"

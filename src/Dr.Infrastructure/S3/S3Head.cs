@@ -44,7 +44,7 @@ internal sealed class S3Head(S3Requests requests)
             throw new StoreException(
                 StoreErrorKind.AlreadyExists,
                 $"cannot put {key} in bucket {requests.Bucket}: it exists, and objects are written once",
-                "use another key, or delete the object first if it is not needed"
+                "use another key"
             );
         }
     }

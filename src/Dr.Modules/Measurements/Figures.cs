@@ -53,7 +53,7 @@ public static class Figures
             FigureUnit.Count,
             true,
             Codes.Host.InodesFew,
-            "remove small files there (`df -i` shows where), or set another directory in the inventory"
+            "set another directory in the inventory, or move small files elsewhere (`df -i` shows where)"
         );
 
     public static Figure SyncP99 { get; } =
@@ -103,7 +103,7 @@ public static class Figures
             FigureUnit.Percent,
             true,
             Codes.Docker.PoolFull,
-            "remove images and containers there, or extend the pool: `lvextend` on its logical volume"
+            "remove unused images there, or extend the pool: `lvextend` on its logical volume"
         );
 
     public static IReadOnlyList<Figure> All { get; } =

@@ -112,7 +112,7 @@ internal static class SurveyFindings
             member.Label,
             $"has data that differs from {verdict.Majority.Count} of {verdict.Voters} voting members at revision {different.Revision}: "
                 + $"hash {different.Hash:x8}, theirs is {verdict.Agreed.Hash:x8}",
-            "replace the member: etcdctl member remove, empty its data directory, etcdctl member add"
+            "replace the member: etcdctl member remove, move its data directory aside, etcdctl member add"
         );
     }
 }

@@ -127,6 +127,6 @@ internal sealed class V2KeysArtifact(IReadOnlyList<EtcdMember> members, TimeSpan
             Codes.Etcd.V2Refused,
             member.Endpoint.ToString(),
             $"serves the v2 API but refuses to return its keys: {why}",
-            "let the guest role read the v2 keys, or remove the v2 store if nothing uses it"
+            "let the guest role read the v2 keys, or switch the v2 API off if nothing uses it"
         );
 }

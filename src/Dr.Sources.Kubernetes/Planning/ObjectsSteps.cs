@@ -43,7 +43,8 @@ public static class ObjectsSteps
     {
         var hasClaims = claims is not null;
         var mayHold = claims?.Any(claim => claim.Binding != ClaimBinding.Exists) == true;
-        var undo = $"delete the objects with field manager {FieldManager} (kubectl get -o yaml --show-managed-fields)";
+        var undo =
+            $"delete the objects with field manager {FieldManager} (kubectl get -o yaml --show-managed-fields) that this run has created, apart from namespaces, claims and their owners";
         var looking = Preparing(inventory, plan, claims);
         RestoreStep[] secrets = inventory.WithSecrets
             ?

@@ -44,7 +44,7 @@ public sealed class ClaimCheck(ApiClient client, ObjectsInventory inventory, Res
                     )
                 : "restore its files from their own backup"
                     + inventory.Hint(
-                        "; if its disk still exists, delete the claim and restore it with objects.volumes: keep",
+                        "; if its disk still exists, delete the new claim while it is still empty, and restore it with objects.volumes: keep",
                         ""
                     )
         );
@@ -74,7 +74,7 @@ public sealed class ClaimCheck(ApiClient client, ObjectsInventory inventory, Res
                 ),
                 var found when found.At("spec", "claimRef") is { } owner && !IsClaim(owner) => Unbound(
                     "is reserved for another or a deleted claim",
-                    $"if `kubectl get pv {volume}` shows it as Released, remove its spec.claimRef"
+                    $"if `kubectl get pv {volume}` shows it as Released, set its spec.claimRef to only the namespace and the name of this claim"
                 ),
                 _ => null,
             };

@@ -58,7 +58,7 @@ internal sealed class ClusterPrimaries(ApiClient client, TypeMatch types, Staged
                 cluster,
                 primary,
                 $"its primary {named} has newer data",
-                $"select the claims of {named} too or, if the point lacks them, discard their data with `{delete}`, "
+                $"select the claims of {named} too or, if the point lacks them, store them with `dr-service backup`, delete them with `{delete}`, "
             );
         }
         else if (!CloudNativePg.IsHibernated(live!))

@@ -125,7 +125,7 @@ internal sealed class LaterObjects(
     {
         var nextStep = item.Name.Namespace is { } space
             ? $"`{new Rollback(space).CommandFor(inventory.NamedState)}` removes it"
-            : "if it is not wanted, delete it with kubectl";
+            : Terminations.DeleteAfterBackup("`kubectl delete`");
         var reason = $"the restored state does not have it, and `restore` deletes nothing; {nextStep}";
 
         // Without --overwrite, the user has asked only for what is missing.

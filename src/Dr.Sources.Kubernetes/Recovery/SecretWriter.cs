@@ -223,7 +223,7 @@ internal sealed class SecretWriter(ApiClient client, ObjectsInventory inventory,
             Codes.Objects.SecretUnowned,
             SubjectOf(name),
             "was restored without its owner references",
-            "if its controller does not adopt it, delete it so that the controller recreates it"
+            "if its controller does not adopt it, add the owner reference with `kubectl edit`; a Secret that the controller recreates may have other passwords"
         );
 }
 

@@ -6,7 +6,7 @@ using Dr.Infrastructure.KubernetesApi;
 namespace Dr.Sources.Kubernetes.Recovery;
 
 /// <summary>Refuses objects that are still being deleted, with advice that keeps the disks which would go with them.</summary>
-internal static class Terminations
+public static class Terminations
 {
     public const string Retain = "Retain";
 
@@ -16,6 +16,10 @@ internal static class Terminations
 
     public static string RetainCommand(params IEnumerable<string> volumes) =>
         $$$"""`kubectl patch pv {{{string.Join(' ', volumes)}}} -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`""";
+
+    /// <summary>A hint for an object with which claims or an operator's data may go.</summary>
+    public static string DeleteAfterBackup(string command) =>
+        $"if it is not needed, back up its data and that of what it owns, and then run {command}";
 
     /// <exception cref="DrException">The object is being deleted.</exception>
     public static async Task RefuseAsync(

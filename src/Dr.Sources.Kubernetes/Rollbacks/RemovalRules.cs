@@ -49,7 +49,7 @@ internal sealed class RemovalRules(ApiClient client, TypeMatch types, Applicatio
             ? null
             : new RestoreItem(RestoreParts.Objects, item.Key).AtBest(
                 ItemState.NotRestored,
-                $"the restored state lacks it, but {risk}; if it is not needed, run {DeleteCommand(item.Name)}"
+                $"the restored state lacks it, but {risk}; {Terminations.DeleteAfterBackup(DeleteCommand(item.Name))}"
             );
     }
 

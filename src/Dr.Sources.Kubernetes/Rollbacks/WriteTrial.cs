@@ -101,6 +101,13 @@ internal sealed class WriteTrial(ApiClient client, TypeMatch types, ApplicationS
         && !refusal.Status!.Mentions("denied request")
         && !refusal.Status.Mentions("denied the request");
 
+    // No hint offers to delete the object, because claims or an operator's data may go with it.
+    private static string HintFor(ClusterException refusal) =>
+        refusal.Status!.Mentions("failed calling webhook")
+            ? "start the service of that webhook; if it is the operator that you have stopped, set the webhook's failurePolicy to Ignore "
+                + "with `kubectl edit validatingwebhookconfigurations` or `mutatingwebhookconfigurations`, and back after the rollback"
+            : "correct the object, or the policy that refuses it";
+
     // Deleting any other type may delete data.
     private static bool CanBeRecreated(ServedObject live) =>
         live.Name.Type.IsKubernetes
@@ -200,7 +207,7 @@ internal sealed class WriteTrial(ApiClient client, TypeMatch types, ApplicationS
                     name.Type == ApiTypes.Secrets
                         ? $"the API server would refuse {name} with HTTP {exception.Status!.Code}"
                         : exception.Message,
-                    "remove the cause, or delete the object if it cannot be changed"
+                    HintFor(exception)
                 );
             }
         }

@@ -78,7 +78,7 @@ internal sealed class VolumeSite(VolumeOptions options, NodeLogin login, Cluster
                 )
                 : new SourceUnavailableException(
                     $"its node {node} is no longer in the cluster",
-                    "restore the volume onto another node with `--only volumes`, or delete the PersistentVolume"
+                    "restore the volume onto another node with `--only volumes`, or list it under volumes.exclude in dr.yaml"
                 );
         }
 

@@ -70,7 +70,7 @@ internal sealed record WantedVolume(ClusterVolume Volume, string? Node, VolumeSn
     public string? AnomalyOf(VolumeSnapshot fresh, bool isHalfRestored) =>
         IsAccepted || Earlier is null ? null
         : isHalfRestored
-            ? "is half restored: resume the run that its directory .dr-restore-RUN names, or remove that directory"
+            ? "is half restored: resume the run that its directory .dr-restore-RUN names; that directory and the one with the old data may hold the only copy of some files"
         : Earlier.Files > 0
         && (fresh.MountedType ?? Earlier.MountedType) is null
         && fresh.Node != Earlier.Node

@@ -60,7 +60,7 @@ internal sealed class NamedSnapshots(SourceStorage storage)
                 throw new DrException(
                     ErrorCode.Failed,
                     $"{entry.KeyIn(storage.Layout)} cannot be read, so its snapshots are unknown",
-                    "check signing.trusted in dr.yaml; if the object is damaged, delete it"
+                    "check signing.trusted in dr.yaml; if the object is damaged, replace it from a copy of the store. Without it, the next prune would remove its snapshots"
                 );
             }
 

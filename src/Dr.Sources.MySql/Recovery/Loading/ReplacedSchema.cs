@@ -74,7 +74,7 @@ internal sealed class ReplacedSchema(TargetServer server, ReplacedData replaced,
             throw new DrException(
                 ErrorCode.Failed,
                 $"will not drop {table}: it has the history of its rows, which no point holds",
-                "save it with `mariadb-dump --dump-history` if you need it, then drop that table"
+                "save it with `mariadb-dump --dump-history`, then drop that table"
             );
         }
     }
@@ -111,7 +111,7 @@ internal sealed class ReplacedSchema(TargetServer server, ReplacedData replaced,
             catch (DatabaseException exception)
             {
                 throw exception.WithHint(
-                    $"{exception.Hint}; nothing of {table.Schema} was dropped. To restore without keeping {table.TableName}, drop that table"
+                    $"{exception.Hint}; nothing of {table.Schema} was dropped. If Dr cannot keep {table.TableName}, save it yourself, then drop that table"
                 );
             }
         }

@@ -69,7 +69,7 @@ internal sealed class CheckForeignKeysAction(TargetServer server, PointScripts s
             {
                 Message =
                     $"{orphans} rows have no parent in {key.ReferencedTable} ({key.Name}): the two tables are from different times",
-                Hint = "restore the other table from the same point, or delete these rows",
+                Hint = "restore the other table from the same point, or correct these rows",
             };
 
     private static async Task<IEnumerable<string>> SchemasAsync(

@@ -81,7 +81,7 @@ internal sealed class CodeRelations(IReadOnlyList<TableCopy> copies, LiveSchemas
             ? throw TableRelations.Refusal(
                 broken.Copy.Plan,
                 $"the {broken.Code.Kind} {broken.Schema}.{broken.Code.Name} uses the column {broken.Lost}, which the table did not have then",
-                $"restore the table into another schema and copy its rows, or drop that {broken.Code.Kind} first"
+                $"restore the table into another schema and copy its rows, or change that {broken.Code.Kind} first"
             )
             :
             [
@@ -115,7 +115,7 @@ internal sealed class CodeRelations(IReadOnlyList<TableCopy> copies, LiveSchemas
         );
         var (why, hint) =
             model?.Views.Concat(model.Sequences).FirstOrDefault(other => other.Name == copy.Plan.Name) is { } other
-                ? ($"a {other.Kind} has its name", "drop that first, or restore the table into another schema")
+                ? ($"a {other.Kind} has its name", "rename that first, or restore the table into another schema")
             : sequence is not null
                 ? (
                     $"it needs the sequence {sequence.Name}, which {copy.Plan.Target} lacks",
