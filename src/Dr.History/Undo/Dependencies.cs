@@ -4,6 +4,7 @@ using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Order;
 using Dr.Sources.Kubernetes.Planning;
+using Dr.Sources.Kubernetes.Recovery;
 using Dr.Sources.Kubernetes.Secrets;
 
 namespace Dr.History.Undo;
@@ -36,12 +37,17 @@ internal sealed class Dependencies(
             await decoder.DecodeAsync(timeline, wave.ConvertAll(chosen => chosen.State), cancellationToken);
             foreach (var chosen in wave.Where(chosen => chosen.Role != ObjectRole.Context))
             {
-                foreach (
-                    var need in decoder.Find(chosen.State) is { } content ? NeedsOf(chosen.State.Name, content) : []
-                )
+                if (decoder.Find(chosen.State) is not { } content)
+                {
+                    continue;
+                }
+
+                foreach (var need in NeedsOf(chosen.State.Name, content))
                 {
                     Add(need, chosen);
                 }
+
+                AddDeletedClaims(chosen, content);
             }
         }
     }
@@ -87,6 +93,30 @@ internal sealed class Dependencies(
         {
             var role = hasGone && chosen.Role != ObjectRole.Needed ? ObjectRole.Related : ObjectRole.Needed;
             choice.Add(candidate, role, chosen.Order).NeededBy.Add(chosen.State.Key);
+        }
+    }
+
+    // A StatefulSet that is scaled down may delete its claims. Without them, it would return with empty disks.
+    private void AddDeletedClaims(Chosen workload, JsonObject content)
+    {
+        if (isCopy)
+        {
+            return;
+        }
+
+        var keys = ClaimUse
+            .NamesIn(content)
+            .Select(claim => timeline.KeyOf(ObjectNeed.For(new(ApiTypes.Claims, workload.State.Name.Namespace, claim))))
+            .OfType<string>();
+        foreach (var key in keys)
+        {
+            var isDeleted = _removals[key].Any(removal => removal.Order >= workload.Order && removal.End is not null);
+            var mayBeDeleted = !isCurrent && workload.State.Name.Type.Kind == "StatefulSet";
+            if ((isDeleted || mayBeDeleted) && timeline.Unmarked(key, workload.Order) is { } claim)
+            {
+                var role = isDeleted ? ObjectRole.Related : ObjectRole.Needed;
+                choice.Add(claim, role, workload.Order).NeededBy.Add(workload.State.Key);
+            }
         }
     }
 

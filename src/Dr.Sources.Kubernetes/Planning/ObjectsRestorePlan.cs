@@ -33,7 +33,7 @@ public sealed record SelectionPlan(int Objects)
     /// <summary>The missing objects that are restored although the selection does not cover them.</summary>
     public IReadOnlyList<string> Added { get; init; } = [];
 
-    /// <summary>A row for each selected object of the target that the named state does not have.</summary>
+    /// <summary>A row for each selected object of the target that the named state does not have, and for each claim that is left out.</summary>
     public IReadOnlyList<RestoreItem>? Later { get; init; }
 
     /// <summary>Whether a resolved request also takes objects of aggregated APIs from the export.</summary>

@@ -6,7 +6,7 @@ using Dr.Sources.Kubernetes.Trees;
 namespace Dr.Sources.Kubernetes.Recovery;
 
 /// <summary>Finds out from the spec of a pod or a workload whether it mounts a claim. Pure.</summary>
-internal static class ClaimUse
+public static class ClaimUse
 {
     /// <param name="claims">Each as <c>NAMESPACE/CLAIM</c>.</param>
     public static bool Any(JsonObject content, IReadOnlySet<string> claims) =>

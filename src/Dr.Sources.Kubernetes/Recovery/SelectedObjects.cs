@@ -19,6 +19,7 @@ internal sealed class SelectedObjects(ObjectsInventory inventory, DecodedObjects
     private readonly NamespaceMapping _mapping = new(inventory.NamespaceMapping);
     private readonly HashSet<string> _unmatched = [.. inventory.Select, .. inventory.Namespaces];
     private readonly List<ObjectName> _others = [];
+    private readonly HashSet<ObjectName> _usedClaims = [];
     private (ObjectName Name, LeftOutRule Rule)? _leftOut;
 
     public List<SelectedObject> All { get; } = [];
@@ -30,6 +31,9 @@ internal sealed class SelectedObjects(ObjectsInventory inventory, DecodedObjects
     public Dictionary<string, JsonObject> Volumes { get; } = new(StringComparer.Ordinal);
 
     public IReadOnlyList<string> Unmatched => [.. _unmatched.Order(StringComparer.Ordinal)];
+
+    /// <summary>The claims of the state that are not selected, although a selected workload uses them.</summary>
+    public IEnumerable<ObjectName> ClaimsLeftOut => _others.Where(_usedClaims.Contains);
 
     public bool RefersToSecrets { get; private set; }
 
@@ -147,6 +151,9 @@ internal sealed class SelectedObjects(ObjectsInventory inventory, DecodedObjects
         var mapped = _mapping.Of(name);
         Reconcilers.Note(name, decoded?.Find(mapped) ?? content, owners);
         ClaimUsers.Note(mapped, content, owners);
+        _usedClaims.UnionWith(
+            ClaimUse.NamesIn(content).Select(claim => new ObjectName(ApiTypes.Claims, name.Namespace, claim))
+        );
         var isNeeded = mapped != name || name.Type == ApiTypes.Claims || name.Type == ApiTypes.Services;
         All.Add(new SelectedObject(name, mapped, isNeeded ? content : null) { Owners = owners });
     }

@@ -205,6 +205,11 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
         if (inventory.Kind.ExaminesTarget)
         {
             selection = await _target.AddMissingAsync(inventory, decoded, selected.All, selection, cancellationToken);
+            if (await ClaimsLeftOut.FindMissingAsync(client, inventory, selected, cancellationToken) is [_, ..] rows)
+            {
+                selection = selection with { Later = [.. selection.Later ?? [], .. rows] };
+            }
+
             _notices.AddRange(_target.Findings);
             _notices.AddRange(isSameCluster ? [] : [OtherCluster()]);
             _notices.AddRange(

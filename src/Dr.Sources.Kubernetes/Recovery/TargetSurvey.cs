@@ -57,7 +57,10 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source, TimeP
         foreach (var item in resolved.Objects)
         {
             var isMissing = Found(item.Version.ToName()) is null;
-            if (item.NeededBy is null || (isSameCluster && isMissing && missing.Overlaps(item.NeededBy)))
+
+            // A StatefulSet that still exists may have lost a claim, and would replace it with an empty one.
+            var isNeeded = item.Version.ToName().Type == ApiTypes.Claims || missing.Overlaps(item.NeededBy ?? []);
+            if (item.NeededBy is null || (isSameCluster && isMissing && isNeeded))
             {
                 kept.Add(item);
                 missing.UnionWith(isMissing ? [item.Version.Key] : []);
