@@ -107,7 +107,11 @@ public sealed class TargetedRestoreTests : ShopCluster
         await KubectlAsync("create namespace shop");
         await KubectlAsync("-n shop create configmap late --from-literal=colour=green");
         await KubectlAsync("-n shop delete configmap late");
-        (await RunAsync("restore namespace/shop --before-deletion --yes")).AssertError(2, "two deletions", "--at");
+        (await RunAsync("restore namespace/shop --before-deletion --yes")).AssertError(
+            2,
+            "which deletion is meant",
+            "--at"
+        );
         (await RunAsync("restore cm/late -n shop --yes")).AssertExitCode(0);
         Assert.Equal("late=green", await SettingsAsync("shop"));
         Assert.Empty(Directory.GetDirectories(Stage.Folder, "*.sandbox", SearchOption.AllDirectories));

@@ -40,33 +40,48 @@ public static class DatabaseChanges
             _ => null,
         };
 
-    /// <summary>One for each transaction, oldest first.</summary>
-    internal static IEnumerable<HistoryEntry> EntriesOf(DatabaseEvents database) =>
-        from found in database.Events
+    /// <summary>Of each routine it keeps only the last event, with the number of the others.</summary>
+    internal static IEnumerable<LogEvent> Fold(IReadOnlyList<LogEvent> events)
+    {
+        var routines = Recurrence.RoutinesIn(events).ToList();
+        return events
+            .Except(routines.SelectMany(routine => routine))
+            .Concat(routines.Select(routine => routine[^1] with { Repeats = routine.Count - 1 }));
+    }
+
+    /// <summary>One for each transaction.</summary>
+    internal static IEnumerable<HistoryEntry> EntriesOf(string claim, IEnumerable<LogEvent> events) =>
+        from found in events
         group new HistoryChange(
             RestoreParts.Volumes,
-            database.Claim,
+            claim,
             found.Kind == LogEventKind.Update ? ChangeType.Changed : ChangeType.Deleted,
             found.Time
         )
         {
             Operation = found.Kind,
             Table = found.Name,
-            Rows = found.Rows,
-            IsOfRows = found.Kind < LogEventKind.DropTable,
+            Rows = found.Kind == LogEventKind.DropColumn ? null : found.Rows,
+            Column = found.Column,
+            Transactions = found.Transactions,
+            Repeats = found.Repeats,
+            IsOfRows = found.Kind < LogEventKind.DropColumn,
         } by found.Time into same
         select new HistoryEntry(same.Key, $"--at {RestoreMoment.Text(Before(same.Key))}", [.. same]);
 
     private static string Describe(HistoryChange change)
     {
         var rows = HumanText.Count(change.Rows ?? 0, "row");
-        return change.Operation switch
+        rows += change.Transactions is { } count ? $" in {count} transactions" : "";
+        var what = change.Operation switch
         {
             LogEventKind.Update => $"UPDATE {change.Table} ({rows})",
             LogEventKind.Delete => $"DELETE FROM {change.Table} ({rows})",
             LogEventKind.Truncate => $"TRUNCATE {change.Table} (about {rows})",
+            LogEventKind.DropColumn => $"ALTER TABLE {change.Table} DROP COLUMN {change.Column}",
             LogEventKind.DropTable => $"DROP TABLE {change.Table} (about {rows})",
             _ => $"DROP DATABASE {change.Table} (about {rows})",
         };
+        return change.Repeats is { } repeats ? $"{what}, and {HumanText.Count(repeats, "time")} before" : what;
     }
 }

@@ -1,4 +1,3 @@
-using Dr.Errors;
 using Dr.History.Browsing;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Logs;
@@ -7,13 +6,14 @@ namespace Dr.History.Changes;
 
 /// <summary>Chooses the transaction that <c>--before-deletion</c> means in the databases on volumes. A wrong guess would discard good rows.</summary>
 /// <param name="isCurrent">Whether their logs reach the present.</param>
-public sealed class DatabaseDeletions(IReadOnlyList<DatabaseEvents> databases, bool isCurrent)
+public sealed class DatabaseDeletions(IReadOnlyList<DatabaseEvents> databases, bool isCurrent, DateTimeOffset now)
 {
-    private const int Factor = 10;
     private const int MaxListed = 8;
 
-    // Small deletions are not listed, so an old one is probably not what the user means.
     private static readonly TimeSpan s_searched = TimeSpan.FromDays(1);
+
+    // Small deletions and other damage are not listed, so an old deletion may not be what the user means.
+    private static readonly TimeSpan s_recent = TimeSpan.FromHours(1);
 
     // One script runs its statements in quick succession.
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(2);
@@ -21,11 +21,22 @@ public sealed class DatabaseDeletions(IReadOnlyList<DatabaseEvents> databases, b
 
     private readonly List<Candidate> _candidates =
     [
-        .. databases.SelectMany(CandidatesIn).OrderBy(candidate => candidate.First.Time),
+        .. databases
+            .SelectMany(database => CandidatesIn(database, now - s_searched))
+            .OrderBy(candidate => candidate.First.Time),
     ];
 
-    /// <summary>The time of the last; null if there is none.</summary>
+    /// <summary>The time of the last that is not routine; null if there is none.</summary>
     public DateTimeOffset? Newest => _candidates.LastOrDefault()?.First.Time;
+
+    /// <summary>A line for the last candidate, and for the largest others.</summary>
+    public IEnumerable<string> Lines =>
+        _candidates
+            .OrderByDescending(candidate => candidate == _candidates[^1])
+            .ThenByDescending(candidate => candidate.Events.Max(found => (found.Kind, found.Rows)))
+            .Take(MaxListed)
+            .OrderBy(candidate => candidate.First.Time)
+            .Select(candidate => $"{candidate.First.Before}  {DatabaseChanges.Describe(candidate.Changes)}");
 
     public static async Task<DatabaseDeletions> ReadAsync(
         StoredHistory history,
@@ -39,68 +50,64 @@ public sealed class DatabaseDeletions(IReadOnlyList<DatabaseEvents> databases, b
         foreach (var scope in items.Select(DatabaseChanges.ScopeOf).OfType<string>())
         {
             isCurrent &= await history.Logs.CatchUpAsync(scope.Split('/')[0], now, cancellationToken);
-            found.AddRange(await history.Logs.ReadAsync(scope, now - s_searched, cancellationToken));
+            found.AddRange(
+                await history.Logs.ReadAsync(scope, now - s_searched - Recurrence.Context, cancellationToken)
+            );
         }
 
-        return new([.. found.DistinctBy(database => (database.Claim, database.UnbrokenSince))], isCurrent);
+        return new([.. found.DistinctBy(database => (database.Claim, database.UnbrokenSince))], isCurrent, now);
     }
 
     /// <param name="ofObjects">A deletion of objects that may be meant too; null if there is none.</param>
     /// <returns>The entry with which the deletion began.</returns>
-    /// <exception cref="DrException">The choice is not clear (<see cref="ErrorCode.Usage"/>).</exception>
+    /// <exception cref="SeveralDeletionsException">The choice is not clear.</exception>
     public HistoryEntry Choose(HistoryChange? ofObjects)
     {
-        // What preceded a gap may have been restored already.
-        if (
-            isCurrent
-            && ofObjects is null
-            && _candidates is [.. var others, { PrecedesGap: false } last]
-            && others.TrueForAll(other => last.Rows >= Factor * Math.Max(1, other.Rows) && last.Kind >= other.Kind)
-        )
+        if (ofObjects is not null)
         {
-            return last.First;
+            var line = $"{ofObjects.Interval.Before(ofObjects, null)}  deleted {ofObjects.Name}";
+            throw new SeveralDeletionsException([line, .. Lines]);
         }
 
-        var lines = _candidates
-            .OrderByDescending(candidate => candidate == _candidates[^1])
-            .ThenByDescending(candidate => (candidate.Kind, candidate.Rows))
-            .Take(MaxListed)
-            .OrderBy(candidate => candidate.First.Time)
-            .Select(candidate => $"\n  {candidate.First.Before}  {DatabaseChanges.Describe(candidate.Changes)}")
-            .Prepend(
-                ofObjects is null ? "" : $"\n  {ofObjects.Interval.Before(ofObjects, null)}  deleted {ofObjects.Name}"
-            );
-        throw new DrException(
-            ErrorCode.Usage,
-            $"cannot determine which deletion is meant{(isCurrent ? "" : ", because the stored logs do not reach the present")}, so nothing was changed. The candidates:{string.Concat(lines)}",
-            "instead of --before-deletion, use the option at the start of its line; `dr-restore history` lists all"
-        );
+        return FindDoubt() is { } doubt ? throw new SeveralDeletionsException([.. Lines], doubt) : _candidates[0].First;
     }
 
-    private static List<Candidate> CandidatesIn(DatabaseEvents database)
-    {
-        var candidates = new List<Candidate>();
-        foreach (var entry in DatabaseChanges.EntriesOf(database))
+    private string? FindDoubt() =>
+        _candidates switch
         {
-            if (
-                candidates is not [.., var last]
-                || entry.Time - last.Changes[^1].Time > s_pause
-                || entry.Time - last.First.Time > s_longestBurst
-            )
+            _ when !isCurrent => "the stored logs do not reach the present",
+            not [_] => "the last day has several",
+            [{ PrecedesGap: true }] => "the log has a gap after the last one, which may be a restore",
+            [var only] when now - only.First.Time > s_recent => "the last one is more than an hour old",
+            [var only] when !only.Events[0].IsTotal => "a job may have made the last one",
+            _ => null,
+        };
+
+    private static List<Candidate> CandidatesIn(DatabaseEvents database, DateTimeOffset since)
+    {
+        var routine = Recurrence.RoutinesIn(database.Events).SelectMany(events => events);
+        var candidates = new List<Candidate>();
+        foreach (var found in database.Events.Except(routine).Where(found => found.Time >= since))
+        {
+            if (candidates is not [.., var last] || !last.IsContinuedBy(found))
             {
-                candidates.Add(last = new(entry, [], entry.Time < database.UnbrokenSince));
+                candidates.Add(last = new(database.Claim, [], found.Time < database.UnbrokenSince));
             }
 
-            last.Changes.AddRange(entry.Changes);
+            last.Events.Add(found);
         }
 
         return candidates;
     }
 
-    private sealed record Candidate(HistoryEntry First, List<HistoryChange> Changes, bool PrecedesGap)
+    private sealed record Candidate(string Claim, List<LogEvent> Events, bool PrecedesGap)
     {
-        public long Rows => Changes.Sum(change => change.Rows ?? 0);
+        public HistoryEntry First => DatabaseChanges.EntriesOf(Claim, Events).First();
 
-        public LogEventKind Kind => Changes.Max(change => change.Operation!.Value);
+        public List<HistoryChange> Changes =>
+            [.. DatabaseChanges.EntriesOf(Claim, Events).SelectMany(entry => entry.Changes)];
+
+        public bool IsContinuedBy(LogEvent found) =>
+            found.Time - Events[^1].Time <= s_pause && found.Time - Events[0].Time <= s_longestBurst;
     }
 }

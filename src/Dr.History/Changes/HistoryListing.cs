@@ -13,7 +13,7 @@ public sealed class HistoryListing(StoredHistory history)
     // Constant activity must not hide when one of its changes happened.
     private static readonly TimeSpan s_longestBurst = TimeSpan.FromSeconds(30);
 
-    /// <summary>Whether Leases, Events, changes of a status and those of controllers are listed too.</summary>
+    /// <summary>Whether Leases, Events, changes of a status, those of controllers and recurring transactions are listed too.</summary>
     public bool WithRoutine { get; init; }
 
     /// <summary>Null for no patches.</summary>
@@ -31,6 +31,14 @@ public sealed class HistoryListing(StoredHistory history)
             DatabaseChanges.ScopeOf(query) is { } scope && history.PointsWith(RestoreParts.Volumes).Count > 0
                 ? await history.Logs.ReadAsync(scope, since, cancellationToken)
                 : [];
+        var transactions = databases
+            .SelectMany(database =>
+                DatabaseChanges.EntriesOf(
+                    database.Claim,
+                    WithRoutine ? database.Events : DatabaseChanges.Fold(database.Events)
+                )
+            )
+            .ToList();
         var hasOthers =
             databases.Count == 0
             || history.PointsWith(history.SourceOf(query?.Part ?? RestoreParts.Objects)).Count > 0
@@ -44,10 +52,8 @@ public sealed class HistoryListing(StoredHistory history)
             .ToList();
         return report with
         {
-            Entries =
-            [
-                .. report.Entries.Concat(databases.SelectMany(DatabaseChanges.EntriesOf)).OrderBy(entry => entry.Time),
-            ],
+            Entries = [.. report.Entries.Concat(transactions).OrderBy(entry => entry.Time)],
+            Hidden = report.Hidden + transactions.Sum(entry => entry.Changes.Sum(change => change.Repeats ?? 0)),
             Until = report
                 .Until.Concat(byClaim.ToDictionary(pair => pair.Key, pair => pair.Newest.Until))
                 .ToDictionary(),

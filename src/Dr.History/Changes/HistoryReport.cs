@@ -45,6 +45,15 @@ public sealed record HistoryChange(string Part, string Name, ChangeType Change, 
     /// <summary>For such a database: <c>DATABASE.SCHEMA.TABLE</c>, or the name of a dropped database.</summary>
     public string? Table { get; init; }
 
+    /// <inheritdoc cref="LogEvent.Column"/>
+    public string? Column { get; init; }
+
+    /// <inheritdoc cref="LogEvent.Transactions"/>
+    public long? Transactions { get; init; }
+
+    /// <inheritdoc cref="LogEvent.Repeats"/>
+    public long? Repeats { get; init; }
+
     /// <summary>Whether rows were inserted, updated or deleted, and not the table itself.</summary>
     public bool IsOfRows { get; init; }
 

@@ -15,16 +15,17 @@ internal sealed record ItemOutcome(bool Exists, Mistake? Mistake, bool IsSettled
     /// <summary>Whether it can be acted on if the earlier history cannot be read.</summary>
     public bool IsUsable => IsSettled || Mistake is { IsWeak: false, First.Order: > 0 };
 
-    /// <param name="beforeDeletion">If false, an item that exists has no mistake.</param>
     /// <param name="outdated">The newest interval if it does not reach the present; otherwise null.</param>
     public static ItemOutcome Of(
         Timeline timeline,
         int item,
         ObjectSelection selection,
-        bool beforeDeletion,
+        TargetedRequest request,
         HistoryInterval? outdated
     )
     {
+        // Without it, an item that exists has no mistake.
+        var beforeDeletion = request.State.BeforeDeletion;
         var exists =
             !selection.IsByName
             || timeline.Keys.Any(key => timeline.IsAliveAtEnd(key) && selection.Names(timeline.Of(key)[0].Name));
@@ -33,7 +34,10 @@ internal sealed record ItemOutcome(bool Exists, Mistake? Mistake, bool IsSettled
             return new(exists, null, IsSettled: true);
         }
 
-        var mistake = new MistakeSearch(timeline, item, selection, beforeDeletion).Find();
+        var mistake = new MistakeSearch(timeline, item, selection, beforeDeletion)
+        {
+            Overwrites = request.Rollback is not null || request.Options.Overwrite,
+        }.Find();
         if (exists && outdated is not null)
         {
             // The deletion is probably not stored, unless one since the newest point has left objects missing.
@@ -51,5 +55,7 @@ internal sealed record ItemOutcome(bool Exists, Mistake? Mistake, bool IsSettled
     /// <summary>Whether the history is read far enough to account for the deletions before the restored state too.</summary>
     /// <param name="intervals">Those that were read, oldest first.</param>
     public bool IsFinal(IReadOnlyList<HistoryInterval> intervals) =>
-        IsUsable && intervals[0].Start.Point.CompletedAt < (Mistake?.First.Time ?? intervals[^1].Until) - s_lookBack;
+        IsUsable && intervals[0].Start.Point.CompletedAt < (Mistake?.First.Time ?? intervals[^1].Until) - LookBack;
+
+    private TimeSpan LookBack => Mistake is { IsOfItem: false } ? MistakeSearch.LookBack : s_lookBack;
 }

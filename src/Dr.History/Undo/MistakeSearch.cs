@@ -15,8 +15,11 @@ internal sealed record Mistake(IReadOnlyList<Removal> Members, IReadOnlyList<Rem
     /// <summary>The removal with which it began.</summary>
     public Removal First { get; } = Members.Select(member => member.Root).MinBy(root => root.Order)!;
 
-    /// <summary>Another deletion that the user may mean just as well.</summary>
-    public Removal? Rival { get; init; }
+    /// <summary>Other deletions that the user may mean just as well.</summary>
+    public IReadOnlyList<Removal> Rivals { get; init; } = [];
+
+    /// <summary>It has deleted the requested item itself, and not only some of its contents.</summary>
+    public bool IsOfItem { get; init; }
 
     /// <summary>Only controllers usually delete its objects, so an earlier deletion may be the one that is meant.</summary>
     public bool IsWeak { get; init; }
@@ -33,14 +36,15 @@ internal sealed record Mistake(IReadOnlyList<Removal> Members, IReadOnlyList<Rem
             );
         }
 
-        if (Rival is { } rival)
+        if (Rivals.Count > 0)
         {
-            var (one, other) = rival.Order < First.Order ? (rival, First) : (First, rival);
-            throw new DrException(
-                ErrorCode.Usage,
-                $"{item} has two deletions: that of {names.Of(one.Last.Name)} at {HumanText.Time(one.Time)}, and that of {names.Of(other.Last.Name)} at {HumanText.Time(other.Time)}",
-                $"instead of --before-deletion, use `{one.Option}` for the first, or `{other.Option}` for the second"
-            );
+            var lines = Rivals
+                .Append(First)
+                .OrderBy(removal => removal.Order)
+                .Select(removal =>
+                    $"{removal.Option}  deleted {names.Of(removal.Last.Name)} at {HumanText.Time(removal.Time)}"
+                );
+            throw new SeveralDeletionsException([.. lines]);
         }
 
         return First.ToChange(names.Of(First.Last.Name));
@@ -52,6 +56,11 @@ internal sealed record Mistake(IReadOnlyList<Removal> Members, IReadOnlyList<Rem
 /// <param name="isWhole">Whether the rest of the command returns too, although the item does not cover it.</param>
 internal sealed class MistakeSearch(Timeline timeline, int item, ObjectSelection selection, bool isWhole)
 {
+    private const int MaxRivals = 7;
+
+    /// <summary>An earlier deletion of the item's contents is considered for this long.</summary>
+    public static readonly TimeSpan LookBack = TimeSpan.FromDays(1);
+
     /// <summary>Deletions that are this close to a mistake may be part of it in the user's mind.</summary>
     public static readonly TimeSpan Recent = TimeSpan.FromMinutes(5);
 
@@ -68,6 +77,9 @@ internal sealed class MistakeSearch(Timeline timeline, int item, ObjectSelection
     [
         .. timeline.Removals.Where(removal => removal.Order > 0 && removal.Facts.Items.Contains(item)),
     ];
+
+    /// <summary>The request also sets back what exists, so a wrong choice would discard changes.</summary>
+    public bool Overwrites { get; init; }
 
     /// <returns>Null if the timeline has no deletion that can be a mistake.</returns>
     public Mistake? Find()
@@ -86,19 +98,17 @@ internal sealed class MistakeSearch(Timeline timeline, int item, ObjectSelection
             };
         }
 
-        return mistake is null
-            ? null
-            : mistake with
-            {
-                Rival =
-                    EarlierWhole(mistake)
-                    ?? later
-                        .FindLast(removal =>
-                            removal.Time - ofUser!.Time > Recent
-                            && (removal.Born.Order < ofUser.Order || removal.Time - removal.Born.Time > s_shortLife)
-                        )
-                        ?.Root,
-            };
+        if (mistake is null)
+        {
+            return null;
+        }
+
+        var ofLasting = later.FindLast(removal =>
+            removal.Time - ofUser!.Time > Recent
+            && (removal.Born.Order < ofUser.Order || removal.Time - removal.Born.Time > s_shortLife)
+        );
+        var rival = EarlierWhole(mistake) ?? ofLasting?.Root;
+        return mistake with { Rivals = [.. EarlierRivals(mistake).Append(rival).OfType<Removal>().Distinct()] };
     }
 
     /// <summary>Whether a restore has brought them back. Objects that were merely deployed again may lack their data.</summary>
@@ -107,6 +117,28 @@ internal sealed class MistakeSearch(Timeline timeline, int item, ObjectSelection
         && removals.All(removal =>
             removal.Return is not null || removal.Facts.Keeper != Keeper.User || removal.Born.Order > removal.Root.Order
         );
+
+    // If a request only adds what is missing, the last deletion can be undone, and the earlier ones reported. But a replacement is
+    // probably not what the user means.
+    private IEnumerable<Removal> EarlierRivals(Mistake mistake)
+    {
+        var isReplacement = mistake.Members.All(member => timeline.Replacements.Include(member.Root));
+        if (mistake.IsOfItem || !(isReplacement || Overwrites))
+        {
+            return [];
+        }
+
+        var open = _covered
+            .Where(removal => removal.Return is null && KeeperOf(removal) == Keeper.User)
+            .Except(mistake.Members)
+            .Select(removal => removal.Root)
+            .Where(root => !root.IsOfRollback && mistake.First.Time - root.Time <= LookBack)
+            .Where(root => isReplacement || !timeline.Replacements.Include(root))
+            .Distinct()
+            .ToList();
+        var commands = open.Where((root, index) => index == 0 || root.Time - open[index - 1].Time > SameCommand);
+        return commands.OrderBy(timeline.Replacements.Include).ThenByDescending(root => root.Order).Take(MaxRivals);
+    }
 
     // A namespace was deleted and created again, and contents of the new one were deleted.
     private Removal? EarlierWhole(Mistake mistake) =>
@@ -148,7 +180,10 @@ internal sealed class MistakeSearch(Timeline timeline, int item, ObjectSelection
             isWhole
                 ? [.. run.Except(members).Where(root => root.Last.Space is null && root.Keeper != Keeper.Routine)]
                 : []
-        );
+        )
+        {
+            IsOfItem = members.Exists(member => selection.Names(member.Last.Name)),
+        };
     }
 
     /// <summary>Decides which removals without a cause continue the one that was found.</summary>

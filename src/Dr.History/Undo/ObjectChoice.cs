@@ -182,7 +182,7 @@ internal sealed class ObjectChoice(Timeline timeline, bool isCopy = false)
     }
 
     /// <summary>Whether a deletion before the restored state may be a mistake too.</summary>
-    private static bool IsOpen(Removal removal, DateTimeOffset? time)
+    private bool IsOpen(Removal removal, DateTimeOffset? time)
     {
         var root = removal.Root;
         // An earlier undo has left out finished pods and the like on purpose.
@@ -190,6 +190,7 @@ internal sealed class ObjectChoice(Timeline timeline, bool isCopy = false)
         // A user who names a state has chosen to leave the deletions before it, unless they are of the same incident.
         return root is { Keeper: Keeper.User, IsOfRollback: false }
             && !isLeftOut
+            && !timeline.Replacements.Include(root)
             && (time is null || (!root.IsCompared && time - root.Time <= MistakeSearch.Recent));
     }
 

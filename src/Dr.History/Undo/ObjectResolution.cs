@@ -126,13 +126,7 @@ public sealed class ObjectResolution : IDisposable
             [
                 .. _selections.Select(
                     (selection, item) =>
-                        ItemOutcome.Of(
-                            _timeline!,
-                            item,
-                            selection,
-                            _request.State.BeforeDeletion,
-                            isCurrent ? null : _reader.Intervals[^1]
-                        )
+                        ItemOutcome.Of(_timeline!, item, selection, _request, isCurrent ? null : _reader.Intervals[^1])
                 ),
             ];
     }

@@ -44,7 +44,10 @@ internal sealed class Timeline
         Removals = [.. _byKey.Values.SelectMany(Follow).OrderBy(removal => removal.Order)];
         FindCauses();
         FindRollbacks();
+        Replacements = new(this);
     }
+
+    public Replacements Replacements { get; }
 
     /// <summary>Oldest first. One of order 0 began before the timeline.</summary>
     public IReadOnlyList<Removal> Removals { get; }

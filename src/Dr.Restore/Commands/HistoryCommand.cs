@@ -22,7 +22,8 @@ internal sealed class HistoryCommand : DrCommand
 
     private readonly Option<bool> _all = new("--all")
     {
-        Description = "also list the changes of controllers, Leases, Events and changes of a status",
+        Description =
+            "also list the changes of controllers, Leases, Events, changes of a status, and recurring transactions",
     };
 
     private readonly Option<bool> _patch = new("--patch")

@@ -204,7 +204,19 @@ internal sealed class RequestResolution(
     )
     {
         var now = invocation.Clock.GetUtcNow();
-        await SearchAsync(request, objects, cancellationToken);
+        var items = request.Rollback is { Claim: { } claim } rollback
+            ? [new(RestoreParts.Volumes, $"{rollback.Namespace}/{claim}")]
+            : request.Items;
+        try
+        {
+            await SearchAsync(request, objects, cancellationToken);
+        }
+        catch (SeveralDeletionsException several)
+        {
+            var others = await DatabaseDeletions.ReadAsync(history!, items, now, cancellationToken);
+            throw new SeveralDeletionsException([.. several.Candidates, .. others.Lines]);
+        }
+
         var ofObjects = _deletions.Values.OfType<HistoryChange>().MaxBy(change => change.Time);
         var writesFiles = request is { WithFiles: true, Options: { Overwrite: true } or { As: not null } };
         if (request.Rollback is null && !writesFiles && (ofObjects is not null || objects is null))
@@ -212,9 +224,6 @@ internal sealed class RequestResolution(
             return null;
         }
 
-        var items = request.Rollback is { Claim: { } claim } rollback
-            ? [new(RestoreParts.Volumes, $"{rollback.Namespace}/{claim}")]
-            : request.Items;
         var deletions = await DatabaseDeletions.ReadAsync(history!, items, now, cancellationToken);
         var isOfObjects = deletions.Newest is null || deletions.Newest < ofObjects?.Time;
         if (isOfObjects && request.Rollback is null)
@@ -226,7 +235,7 @@ internal sealed class RequestResolution(
         {
             throw new DrException(
                 ErrorCode.Usage,
-                $"no database of {request.Rollback} has a stored drop, truncation, or large delete or update in the last day",
+                $"no database of {request.Rollback} has a stored drop, truncation, or large delete or update in the last day, apart from those that recur",
                 $"choose a moment with `dr-restore history namespace/{request.Rollback!.Namespace}`, and use --at; the logs need continuous.databases in dr.yaml"
             );
         }

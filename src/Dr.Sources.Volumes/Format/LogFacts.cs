@@ -15,6 +15,12 @@ internal sealed record LogFacts(DateTimeOffset Since, long FileSize, IReadOnlyLi
 {
     public LogCommit? LastCommit { get; init; }
 
+    /// <summary>How many transactions it has. Those that an earlier release has stored are not counted.</summary>
+    public long Commits { get; init; }
+
+    /// <summary>Null until they have been read.</summary>
+    public LogSettings? Settings { get; init; }
+
     /// <summary>The end of the first backup that the chain continues; null until there is one.</summary>
     public LogPlace? Base { get; init; }
 
@@ -67,6 +73,11 @@ public sealed record LogPlace(long Timeline, long Offset)
 {
     public bool IsAfter(LogPlace other) => (Timeline, Offset).CompareTo((other.Timeline, other.Offset)) > 0;
 }
+
+/// <summary>The server's configuration files, which its log does not have.</summary>
+/// <param name="Fingerprint">See <see cref="ChangeFingerprints"/>.</param>
+/// <param name="Changed">Has all changes of the last segment in which they changed; null if they have not.</param>
+internal sealed record LogSettings(string Fingerprint, TimeRange? Changed);
 
 /// <param name="Time">By Dr's clock, rounded up to a millisecond.</param>
 internal sealed record LogCommit(DateTimeOffset Time, LogPlace End);

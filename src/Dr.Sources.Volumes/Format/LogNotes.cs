@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Dr.Sources.Volumes.Format;
 
 /// <summary>The JSON that follows the bytes of the log in a segment's encrypted data.</summary>
@@ -11,7 +13,16 @@ internal sealed record LogNotes(LogCommit? Earlier, long? EarlierEvents)
     /// <summary>For each of those, the position after its last commit.</summary>
     public List<long> Ends { get; init; } = [];
 
+    /// <summary>For each of those, <see cref="LogFacts.Commits"/> before its first commit. Empty in earlier releases.</summary>
+    public List<long> Counts { get; init; } = [];
+
     public List<LogEvent> Events { get; init; } = [];
+
+    /// <returns>The commits of the chain by that time; null if no later one is counted here.</returns>
+    public long? CountAt(DateTimeOffset time) =>
+        Times.FindIndex(commit => commit > time.ToUnixTimeMilliseconds()) is >= 0 and var index && index < Counts.Count
+            ? Counts[index]
+            : null;
 
     /// <returns>Null if the chain has no commit by that time.</returns>
     public LogPlace? EndAt(DateTimeOffset time, long timeline) =>
@@ -23,13 +34,33 @@ internal sealed record LogNotes(LogCommit? Earlier, long? EarlierEvents)
 /// <summary>What one transaction has destroyed in one table or database.</summary>
 /// <param name="Time">The state one millisecond earlier does not have it.</param>
 /// <param name="Rows">Exact for a delete or an update, and otherwise an estimate.</param>
-public sealed record LogEvent(DateTimeOffset Time, LogEventKind Kind, string Name, long Rows);
+public sealed record LogEvent(DateTimeOffset Time, LogEventKind Kind, string Name, long Rows)
+{
+    /// <summary>The name of a dropped column; otherwise null.</summary>
+    public string? Column { get; init; }
+
+    /// <summary>Null unless it is a series of deletions. It then has the time of the first.</summary>
+    public long? Transactions { get; init; }
+
+    /// <summary>A delete has left no rows, by the estimate.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasEmptied { get; init; }
+
+    /// <summary>Null unless it stands for this many earlier ones too.</summary>
+    [JsonIgnore]
+    public long? Repeats { get; init; }
+
+    /// <summary>Nothing is left of the rows, the column, the table or the database.</summary>
+    [JsonIgnore]
+    public bool IsTotal => Kind > LogEventKind.Delete || HasEmptied;
+}
 
 public enum LogEventKind
 {
     Update,
     Delete,
     Truncate,
+    DropColumn,
     DropTable,
     DropDatabase,
 }

@@ -90,13 +90,21 @@ internal sealed class OpenSegment : IDisposable
         {
             _notes.Times.Add(millisecond);
             _notes.Ends.Add(Position);
+            _notes.Counts.Add(Facts.Commits);
         }
 
         Facts = Facts with
         {
+            Commits = Facts.Commits + 1,
             LastCommit = new(DateTimeOffset.FromUnixTimeMilliseconds(millisecond), new(Facts.Timeline, Position)),
         };
         return Facts.LastCommit.Time;
+    }
+
+    public void ChangeSettings(string fingerprint, TimeRange when)
+    {
+        var earlier = Facts.Settings?.Changed == _before.Settings?.Changed ? null : Facts.Settings?.Changed;
+        Facts = Facts with { Settings = new(fingerprint, when.Union(earlier)) };
     }
 
     public void Add(LogEvent found)

@@ -98,6 +98,19 @@ internal sealed class StoredLogs(SegmentReader segments, IReadOnlyList<Identity>
         );
     }
 
+    /// <summary>The number of commits that a chain has by a time, as <see cref="LogFacts.Commits"/> counts them.</summary>
+    /// <param name="path">See <see cref="ReadPathAsync"/>. It is not empty.</param>
+    public async Task<long> CountAsync(
+        List<SegmentHeader> path,
+        DateTimeOffset time,
+        CancellationToken cancellationToken
+    )
+    {
+        var later = path.Find(header => LogFacts.Of(header).LastCommit?.Time > time);
+        var notes = later is null ? null : await ReadNotesAsync(later, cancellationToken);
+        return notes?.CountAt(time) ?? LogFacts.Of(later ?? path[^1]).Commits;
+    }
+
     /// <returns>Null if the segment has no data.</returns>
     public async Task<LogNotes?> ReadNotesAsync(SegmentHeader header, CancellationToken cancellationToken)
     {

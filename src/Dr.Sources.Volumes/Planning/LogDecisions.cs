@@ -16,21 +16,27 @@ internal static class LogDecisions
         var notices = databases
             .Where(database => database.Log!.Replay is not null)
             .Select(database => OlderFiles(plan, database, source));
-        return plan.With([.. databases.Select(DecisionOf)], []) with
+        return plan.With([.. databases.Select(database => DecisionOf(plan, database))], []) with
         {
             Notices = [.. plan.Notices, .. notices.OfType<Finding>()],
         };
     }
 
-    private static Decision DecisionOf(PlannedDatabase database)
+    private static Decision DecisionOf(RestorePlan plan, PlannedDatabase database)
     {
         var (reached, shortfall, replay) = database.Log!;
         var how = replay is null
             ? "its backup has all commits up to then"
             : $"{HumanText.Size(replay.Bytes)} of its log are replayed onto its backup";
+
+        // The server may have committed more since its log was stored.
+        var discarded =
+            database is { IsClone: false, Log.LaterCommits: > 0 and var count } && !plan.RequiredVolumes.IsRebuild
+                ? $", which discards at least {HumanText.Count(count, "later transaction")}"
+                : "";
         return new(
             $"moment of {database.Name}",
-            RestoreMoment.Text(reached),
+            RestoreMoment.Text(reached) + discarded,
             shortfall is null ? how : $"OLDER than requested: {shortfall}"
         );
     }

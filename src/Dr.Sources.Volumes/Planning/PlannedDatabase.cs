@@ -63,6 +63,13 @@ public sealed record PlannedLog(DateTimeOffset Reached, string? Shortfall, LogRe
 {
     /// <summary>If the replay fails, the run continues with the backup. One database must not prevent the rebuild of a site.</summary>
     public bool IsOptional { get; init; }
+
+    /// <summary>The transactions that its stored log has after that moment.</summary>
+    public long LaterCommits { get; init; }
+
+    /// <summary>Its configuration files have changed between its backup and that moment.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasOlderSettings { get; init; }
 }
 
 /// <param name="Name">Of the volume with its data directory, in the point.</param>

@@ -109,6 +109,9 @@ internal sealed class LogPlanner
         {
             Shortfall = log.Shortfall ?? (hasNoBase ? WithoutBase(chains, newest) : EndOf(newest, log.Reached)),
             IsOptional = IsOptional,
+            LaterCommits =
+                log.LaterCommits
+                + chains.Where(chain => chain.Facts.Since > log.Reached).Sum(chain => chain.Facts.Commits),
         };
 
         // A database that has not been followed since its backup is like any other volume. A stopped one must not block the others.
@@ -226,11 +229,14 @@ internal sealed class LogPlanner
                 $"its state is not certain until {RestoreMoment.Text(inexact.Until.AddMilliseconds(1))}, during a failover, a step of its clock or the drop of a database";
         }
 
-        return new(
-            time < until ? time.Value : until,
-            shortfall,
-            await _logs.PlanAsync(path, start.LogEnd!, time, cancellationToken)
-        );
+        var reached = time < until ? time.Value : until;
+        var changes = path.Select(header => LogFacts.Of(header).Settings?.Changed);
+        return new(reached, shortfall, await _logs.PlanAsync(path, start.LogEnd!, time, cancellationToken))
+        {
+            LaterCommits =
+                path.Count == 0 ? 0 : chain.Facts.Commits - await _logs.CountAsync(path, reached, cancellationToken),
+            HasOlderSettings = changes.Any(change => change?.Until > start.Moment && change.Since < reached),
+        };
     }
 
     private DrException NotCovered(StoredChain chain, PlannedLog log, List<StoredChain> chains)

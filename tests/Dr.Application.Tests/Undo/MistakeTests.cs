@@ -258,7 +258,7 @@ public sealed class MistakeTests
             .Wait(seconds)
             .Delete(Key);
 
-        Assert.Equal(isRival ? Key : null, story.Find()!.Rival?.Last.Key);
+        Assert.Equal(isRival ? Key : null, story.Find()!.Rivals.SingleOrDefault()?.Last.Key);
         Assert.Equal(LossKind.Missing, story.Undo().Losses[Key].Kind);
     }
 
@@ -270,7 +270,7 @@ public sealed class MistakeTests
         var story = new Story("namespace/shop").Create(Shop, App).Wait(60).Terminate(Shop).Delete(App, Shop).Wait(60);
         story = isRestored ? story.Restore(Shop).Restore(App) : story.Create(Shop, App);
 
-        Assert.Equal(isRestored ? null : Shop, story.Wait(60).Delete(App).Find()!.Rival?.Last.Key);
+        Assert.Equal(isRestored ? null : Shop, story.Wait(60).Delete(App).Find()!.Rivals.SingleOrDefault()?.Last.Key);
     }
 
     [Fact]

@@ -116,8 +116,8 @@ internal sealed class Story(params string[] items)
         return this;
     }
 
-    public Mistake? Find(int item = 0, bool isWhole = true) =>
-        new MistakeSearch(new([], _changes), item, _items[item], isWhole).Find();
+    public Mistake? Find(int item = 0, bool isWhole = true, bool overwrites = false) =>
+        new MistakeSearch(new([], _changes), item, _items[item], isWhole) { Overwrites = overwrites }.Find();
 
     /// <summary>Undoes the mistake of each item.</summary>
     public ObjectChoice Undo(bool isWhole = true, bool overwrites = false)

@@ -13,6 +13,7 @@ public sealed class LogHistoryTests(SharedApiServer servers) : LogSite(servers)
         CREATE TABLE emptied AS SELECT generate_series(1, 8) AS id;
         CREATE TABLE small AS SELECT generate_series(1, 4) AS id;
         CREATE TABLE tick (id int);
+        CREATE TABLE batches AS SELECT generate_series(1, 300) AS id, 1 AS "E-mail";
         CREATE DATABASE shop;
         \c shop
         CREATE TABLE sale AS SELECT generate_series(1, 9) AS id;
@@ -35,6 +36,8 @@ public sealed class LogHistoryTests(SharedApiServer servers) : LogSite(servers)
         TRUNCATE emptied;
         INSERT INTO "odd name" VALUES (8); DROP TABLE "odd name";
         DROP DATABASE shop;
+        BEGIN; SAVEPOINT inside; ALTER TABLE batches DROP "E-mail"; COMMIT;
+        SELECT 'DELETE FROM batches WHERE id <= ' || generate_series(10, 300, 10) \gexec
         """;
 
     [Theory]
@@ -63,6 +66,8 @@ public sealed class LogHistoryTests(SharedApiServer servers) : LogSite(servers)
                 "TRUNCATE postgres.public.emptied (about 8 rows)",
                 "DROP TABLE postgres.public.\"odd name\" (about 8 rows)",
                 "DROP DATABASE shop (about 9 rows)",
+                "ALTER TABLE postgres.public.batches DROP COLUMN \"E-mail\"",
+                "DELETE FROM postgres.public.batches (300 rows in 30 transactions)",
             ],
             entries.Select(entry => entry.What)
         );
@@ -74,6 +79,7 @@ public sealed class LogHistoryTests(SharedApiServer servers) : LogSite(servers)
         Assert.Equal("4999", await QueryAtAsync(server, entries[0].Before));
         Assert.Equal("8", await QueryAtAsync(server, entries[4].Before, "SELECT count(*) FROM \"odd name\""));
         Assert.Equal("9", await QueryAtAsync(server, entries[5].Before, "\\c shop\nSELECT count(*) FROM sale"));
+        Assert.Equal("300", await QueryAtAsync(server, entries[6].Before, "SELECT count(\"E-mail\") FROM batches"));
         Assert.Equal("", await Fixture.ShellAsync("grep -rl 'odd name' store service.log || true"));
     }
 

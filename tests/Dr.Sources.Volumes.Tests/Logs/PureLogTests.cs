@@ -1,4 +1,3 @@
-using Dr.Errors;
 using Dr.History.Changes;
 using Dr.Infrastructure.Hosts;
 using Dr.Segments;
@@ -128,38 +127,6 @@ public sealed class PureLogTests : IDisposable
         Assert.Equal(first, DatabaseChanges.Before(_open.AddCommit(At(1).AddMicroseconds(300), isApart: true)));
         var later = Enumerable.Range(0, 50).Select(_ => _open.AddCommit(At(1), isApart: true)).ToList();
         Assert.Equal((first.AddMilliseconds(2), At(1).AddMilliseconds(10)), (later[0], later[^1]));
-    }
-
-    /// <param name="deletions">Each as <c>SECOND:ROWS</c>. The last gap is at 0.</param>
-    [Theory]
-    [InlineData("10:500", true, 10)]
-    [InlineData("10:500 11:3", true, 10)]
-    [InlineData("10:100 20:1000", true, 20)]
-    [InlineData("-10:9000 20:100", true, null)]
-    [InlineData("10:100 20:999", true, null)]
-    [InlineData("10:9000 20:100", true, null)]
-    [InlineData("-10:500", true, null)]
-    [InlineData("10:500", false, null)]
-    public void A_deletion_is_chosen_only_if_no_other_can_be_meant(string deletions, bool isCurrent, int? chosen)
-    {
-        var events = deletions
-            .Split(' ')
-            .Select(text => Array.ConvertAll(text.Split(':'), int.Parse))
-            .Select(pair => new LogEvent(At(pair[0]), LogEventKind.Delete, "t", pair[1]));
-        var choice = new DatabaseDeletions([new("shop/db", s_start, At(60), [.. events])], isCurrent);
-
-        if (chosen is { } second)
-        {
-            Assert.Equal(At(second), choice.Choose(null).Time);
-        }
-        else
-        {
-            Assert.Contains(
-                "DELETE FROM t",
-                Assert.Throws<DrException>(() => choice.Choose(null)).Message,
-                StringComparison.Ordinal
-            );
-        }
     }
 
     public void Dispose() => _open.Dispose();

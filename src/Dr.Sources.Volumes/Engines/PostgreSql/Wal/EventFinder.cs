@@ -15,13 +15,16 @@ internal sealed class EventFinder(TableCatalog catalog)
 
     private readonly OpenTransactions _open = new();
     private readonly List<(DateTimeOffset Time, Candidate Candidate)> _pending = [];
+    private readonly List<(DateTimeOffset Time, KnownDatabase Database, uint[] Transactions)> _altered = [];
+    private readonly DeletionSeries _series = new();
 
     public TableCatalog Catalog => catalog;
 
     public DatabaseDrops Drops { get; private set; } = new();
 
     /// <summary>The databases whose catalog <see cref="MoveTo"/> needs.</summary>
-    public HashSet<KnownDatabase> Needed => [.. _pending.Select(pair => pair.Candidate.Database)];
+    public HashSet<KnownDatabase> Needed =>
+        [.. _pending.Select(pair => pair.Candidate.Database), .. _altered.Select(change => change.Database)];
 
     /// <summary>Forgets the open transactions.</summary>
     public void Reset()
@@ -55,8 +58,9 @@ internal sealed class EventFinder(TableCatalog catalog)
     /// <summary>Adds a commit to the segment that it ends.</summary>
     public void Commit(WalRecord record, DateTimeOffset time, OpenSegment segment)
     {
-        var (uses, removed) = _open.End(record);
+        var (uses, removed, ids) = _open.End(record);
         var found = new List<Candidate>();
+        var altered = uses.Find(use => use.Updated > 0 && IsOfColumns(use.File));
         var classes = Count(uses, record.End, found);
         foreach (var file in removed)
         {
@@ -75,8 +79,19 @@ internal sealed class EventFinder(TableCatalog catalog)
         found.RemoveAll(candidate =>
             candidate.Table is { Name: "" } or { File: < FirstUserFile } || candidate is { Table.Name: null, Rows: 0 }
         );
-        time = segment.AddCommit(time, isApart: found.Count > 0);
+        time = segment.AddCommit(time, isApart: found.Count > 0 || altered is not null);
         _pending.AddRange(found.Select(candidate => (time, candidate)));
+        foreach (var use in uses.Where(use => use.File.Database != 0))
+        {
+            _series.Add(catalog[use.File.Database], use, time);
+        }
+
+        if (altered is not null)
+        {
+            catalog.Invalidate(altered.File.Database, isUrgent: true);
+            _altered.Add((time, catalog[altered.File.Database], ids));
+        }
+
         if (Drops.Commit(record.Transaction, time) is var (id, since))
         {
             var rows = catalog[id].Files.Values.Where(table => table.Name is [_, ..]).Sum(table => table.Rows);
@@ -94,12 +109,26 @@ internal sealed class EventFinder(TableCatalog catalog)
             var (database, table, kind, rows) = candidate;
             if (table.Name != "" && (kind == LogEventKind.DropTable ? KindOfRemoval(candidate) : kind) is { } certain)
             {
-                segment.Add(new(time, certain, $"{database.Name}.{table.Name ?? $"(file {table.File})"}", rows));
+                segment.Add(new(time, certain, database.NameOf(table), rows) { HasEmptied = candidate.HasEmptied });
             }
         }
 
+        foreach (var (time, database, transactions) in _altered)
+        {
+            foreach (var (table, column) in database.Columns.DroppedBy(transactions))
+            {
+                segment.Add(new(time, LogEventKind.DropColumn, database.NameOf(table), 0) { Column = column });
+            }
+        }
+
+        _series.TakeEnded(segment.Until).ForEach(segment.Add);
         _pending.Clear();
+        _altered.Clear();
     }
+
+    private bool IsOfColumns(RelationFile file) =>
+        file.Number == KnownColumns.AttributeTable
+        || catalog[file.Database].Files.GetValueOrDefault(file.Number)?.Id == KnownColumns.AttributeTable;
 
     // DROP deletes a row of pg_class, and TRUNCATE updates one. VACUUM FULL and ALTER TABLE create a table, fill it, and drop one.
     private static LogEventKind? KindOfRemoval(Candidate removal)
@@ -142,7 +171,9 @@ internal sealed class EventFinder(TableCatalog catalog)
             table.IsCopied |= use.IsCopied;
             if (IsLarge(use.Deleted, FewestDeleted, table))
             {
-                found.Add(new(database, table, LogEventKind.Delete, use.Deleted));
+                found.Add(
+                    new(database, table, LogEventKind.Delete, use.Deleted) { HasEmptied = use.Deleted >= table.Rows }
+                );
             }
 
             if (IsLarge(use.Updated, FewestUpdated, table))
@@ -168,5 +199,7 @@ internal sealed class EventFinder(TableCatalog catalog)
         public FileUse? Classes { get; init; }
 
         public List<FileUse> Uses { get; init; } = [];
+
+        public bool HasEmptied { get; init; }
     }
 }

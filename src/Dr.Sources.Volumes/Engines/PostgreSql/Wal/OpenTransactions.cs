@@ -62,8 +62,8 @@ internal sealed class OpenTransactions
     }
 
     /// <param name="record">A commit or an abort.</param>
-    /// <returns>The counts of the transaction with its subtransactions, and the files that it removes.</returns>
-    public (List<FileUse> Uses, List<RelationFile> Removed) End(WalRecord record)
+    /// <returns>The counts of the transaction with its subtransactions, the files that it removes, and their ids.</returns>
+    public (List<FileUse> Uses, List<RelationFile> Removed, uint[] Ids) End(WalRecord record)
     {
         var data = record.Decode(out _)[sizeof(long)..];
         var info = (record.Info & HasInfo) == 0 ? 0 : ReadInt32LittleEndian(data);
@@ -73,7 +73,8 @@ internal sealed class OpenTransactions
         TakeArray(ref data, info & HasStatistics, record.Major >= 18 ? 16 : 12);
         TakeArray(ref data, info & HasInvalidations, 16);
 
-        _open.Remove((info & HasPrepared) == 0 ? record.Transaction : ReadUInt32LittleEndian(data), out var sum);
+        var id = (info & HasPrepared) == 0 ? record.Transaction : ReadUInt32LittleEndian(data);
+        _open.Remove(id, out var sum);
         foreach (var child in children)
         {
             for (_open.Remove(child, out var use); use is not null; use = use.Next)
@@ -94,7 +95,7 @@ internal sealed class OpenTransactions
             removed.Add(RelationFile.Read(files));
         }
 
-        return (uses, removed);
+        return (uses, removed, [id, .. children]);
     }
 
     private static ReadOnlySpan<byte> TakeArray(scoped ref ReadOnlySpan<byte> data, int flag, int size)

@@ -18,11 +18,12 @@ internal sealed class TableCatalog(string cacheFile, TimeProvider clock)
         FROM pg_database
         """;
 
-    private const string TablesQuery = """
+    private const string TablesQuery = $"""
         SELECT pg_relation_filenode(c.oid), c.oid, coalesce(nullif(pg_stat_get_live_tuples(c.oid), 0), greatest(reltuples, 0)::int8),
           CASE WHEN relkind = 'r' AND relpersistence = 'p' AND c.oid >= 16384
             THEN encode(textsend(format('%I.%I', nspname, relname)), 'hex') END,
-          pg_current_wal_insert_lsn() - '0/0'
+          pg_current_wal_insert_lsn() - '0/0',
+          CASE WHEN relkind = 'r' AND relpersistence = 'p' AND c.oid >= 16384 THEN ({KnownColumns.Query}) END
         FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
         WHERE relkind IN ('r', 'm', 't') AND relpersistence <> 't'
         """;
@@ -90,15 +91,16 @@ internal sealed class TableCatalog(string cacheFile, TimeProvider clock)
             needed.Contains(database) ? database.DueAt is not null : database.DueAt <= now && now >= _notBefore;
     }
 
-    private static string Text(string hex) => Encoding.UTF8.GetString(Convert.FromHexString(hex));
+    public static string Text(string hex) => Encoding.UTF8.GetString(Convert.FromHexString(hex));
 
     private static void TakeTables(KnownDatabase database, string output)
     {
         var wasRead = database.Present is not null;
         database.Present = output.Length == 0 ? null : [];
+        var columns = new List<(KnownTable, string)>();
         foreach (var line in output.Split('\n'))
         {
-            if (line.Split('|') is [[_, ..] file, var id, var rows, var name, var position])
+            if (line.Split('|') is [[_, ..] file, var id, var rows, var name, var position, var ofTable])
             {
                 var table = database.TableOf(uint.Parse(file, null));
 
@@ -113,7 +115,13 @@ internal sealed class TableCatalog(string cacheFile, TimeProvider clock)
                 table.Id = uint.Parse(id, null);
                 table.Name = Text(name);
                 database.Present![table.Id] = table;
+                columns.Add((table, ofTable));
             }
+        }
+
+        if (database.Present is not null)
+        {
+            database.Columns.Take(columns);
         }
     }
 
@@ -176,6 +184,8 @@ internal sealed class KnownDatabase
 
     public Dictionary<uint, KnownTable> Files { get; init; } = [];
 
+    public KnownColumns Columns { get; init; } = new();
+
     /// <summary>By OID: the tables that the last query has found; null if there was none, or it has failed.</summary>
     [JsonIgnore]
     public Dictionary<uint, KnownTable>? Present { get; set; }
@@ -187,6 +197,8 @@ internal sealed class KnownDatabase
     /// <summary>A transaction that may still be open has created a file in it.</summary>
     [JsonIgnore]
     public bool HasNewFile { get; set; }
+
+    public string NameOf(KnownTable table) => $"{Name}.{table.Name ?? $"(file {table.File})"}";
 
     public KnownTable TableOf(uint file) =>
         CollectionsMarshal.GetValueRefOrAddDefault(Files, file, out _) ??= new() { File = file };

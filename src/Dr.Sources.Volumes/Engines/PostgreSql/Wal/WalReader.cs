@@ -23,6 +23,7 @@ internal sealed class WalReader
     private readonly TimeProvider _clock;
     private readonly CommitClock _times;
     private readonly WalScanner _scanner;
+    private readonly SettingsWatch _settings;
     private readonly Queue<LogBranch> _forks = new();
     private long _flushed;
     private long _furthest;
@@ -37,6 +38,7 @@ internal sealed class WalReader
         _times = new(server.StartedAt, log.Open.Facts.LastRecord);
         _scanner = new(server.Layout, log, events, _times);
         _scanner.Rewind();
+        _settings = new(log);
     }
 
     private enum Progress
@@ -138,6 +140,7 @@ internal sealed class WalReader
 
         WalContinuity.RequireSteadyClock(_log.Open, poll);
         _times.Add(poll, _log.Open);
+        _settings.Add(poll);
         _flushed = poll.Flushed;
         return poll;
     }

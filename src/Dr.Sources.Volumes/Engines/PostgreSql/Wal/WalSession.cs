@@ -20,8 +20,9 @@ internal sealed class WalSession(WalServer server, TimeProvider clock) : IAsyncD
             THEN (pg_create_physical_replication_slot({Slot}, true, true)).lsn END
         """;
 
-    private const string Positions = """
-        SELECT (extract(epoch FROM clock_timestamp()) * 1000000)::int8, pg_current_wal_insert_lsn() - '0/0', pg_current_wal_flush_lsn() - '0/0'
+    private const string Positions = $"""
+        SELECT (extract(epoch FROM clock_timestamp()) * 1000000)::int8, pg_current_wal_insert_lsn() - '0/0', pg_current_wal_flush_lsn() - '0/0',
+          ({SettingsWatch.Query})
         """;
 
     private readonly NodeSession _node = server.Server.Process.StartSession(
@@ -91,7 +92,8 @@ internal sealed class WalSession(WalServer server, TimeProvider clock) : IAsyncD
             return null;
         }
 
-        var numbers = Array.ConvertAll(row.Split('|'), text => long.Parse(text, null));
+        var fields = row.Split('|');
+        var numbers = Array.ConvertAll(fields[..^1], text => long.Parse(text, null));
         _flushed = numbers[2];
         return new(
             AskedAt,
@@ -99,7 +101,10 @@ internal sealed class WalSession(WalServer server, TimeProvider clock) : IAsyncD
             DateTimeOffset.UnixEpoch.AddTicks(numbers[0] * TimeSpan.TicksPerMicrosecond),
             server.Layout.BeforeHeader(numbers[1]),
             _flushed
-        );
+        )
+        {
+            Settings = fields[^1],
+        };
     }
 
     /// <param name="query">It has one row.</param>
@@ -185,4 +190,8 @@ internal sealed record WalPoll(
     DateTimeOffset ServerTime,
     long Inserted,
     long Flushed
-);
+)
+{
+    /// <inheritdoc cref="SettingsWatch.Query"/>
+    public string Settings { get; init; } = "";
+}

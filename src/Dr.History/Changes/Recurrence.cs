@@ -1,0 +1,36 @@
+using Dr.Sources.Volumes.Format;
+
+namespace Dr.History.Changes;
+
+/// <summary>Finds the events of a database that are routine, such as those of a job queue or a nightly purge. Pure.</summary>
+internal static class Recurrence
+{
+    private const int Often = 5;
+
+    // A mistake in a table that has routine deletions too is much larger than those.
+    private const int Factor = 10;
+
+    private static readonly TimeSpan s_day = TimeSpan.FromDays(1);
+    private static readonly TimeSpan s_tolerance = TimeSpan.FromHours(1);
+
+    /// <summary>This much history before an event shows whether it recurs daily.</summary>
+    public static TimeSpan Context => s_day + s_tolerance;
+
+    /// <param name="events">Oldest first.</param>
+    /// <returns>The events of each routine, oldest first.</returns>
+    public static IEnumerable<List<LogEvent>> RoutinesIn(IEnumerable<LogEvent> events) =>
+        events
+            .GroupBy(found => (found.Kind, found.Name, found.Column, found.IsTotal, IsSeries: found.Transactions > 1))
+            .Select(WithoutLargest)
+            .Where(similar => similar.Count >= Often || IsDaily(similar));
+
+    private static List<LogEvent> WithoutLargest(IEnumerable<LogEvent> events)
+    {
+        var sizes = events.Select(found => found.Rows).Order().ToList();
+        var median = Math.Max(1, sizes[(sizes.Count - 1) / 2]);
+        return [.. events.Where(found => found.Rows < Factor * median)];
+    }
+
+    private static bool IsDaily(List<LogEvent> events) =>
+        events.Exists(earlier => events.Exists(later => (later.Time - earlier.Time - s_day).Duration() <= s_tolerance));
+}
