@@ -68,6 +68,9 @@ public sealed class RunbookApplicationTests : IAsyncDisposable
             ["NAMESPACE"] = "shop",
             ["CLAIM"] = "data",
             ["TABLE"] = "orders",
+            ["POD"] = "db-0",
+            ["DB_USER"] = "postgres",
+            ["DATABASE"] = "postgres",
             ["WORKLOAD"] = "statefulset/db",
             ["MOMENT"] = moment,
         };

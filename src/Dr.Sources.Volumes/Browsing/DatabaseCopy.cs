@@ -1,5 +1,6 @@
 using Dr.Errors;
 using Dr.Infrastructure.Confinement;
+using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Sources;
 using Dr.Proofs;
@@ -23,24 +24,24 @@ internal sealed class DatabaseCopy(VolumeTools tools, EngineCatalog engines, Dat
             async (database, served) =>
             {
                 var found = FindTable(database, served.Tables, table);
-                if (found.Gap is { } gap)
-                {
-                    request.Warn($"{found} may lack rows: {gap}");
-                }
+                await found.WriteAsync(
+                    new(
+                        served.Client,
+                        output,
+                        Explain,
+                        difference => request.Warn($"{found} {difference}"),
+                        cancellationToken
+                    )
+                );
 
-                foreach (var command in found.Dump)
-                {
-                    var result = await served.Client.RunAsync(command, output, cancellationToken);
-                    RequireClient(database, result.ExitCode);
-                    if (!result.Succeeded)
-                    {
-                        throw new DrException(
+                DrException Explain(HostResult result) =>
+                    result.ExitCode == ConfinedClient.NotFound
+                        ? NoClient(database)
+                        : new(
                             ErrorCode.Failed,
                             $"cannot dump {found} from {database.Name}: {result.Error.Trim().ReplaceLineEndings("; ")}",
                             EarlierPoint
                         );
-                    }
-                }
             },
             cancellationToken
         );
@@ -53,7 +54,11 @@ internal sealed class DatabaseCopy(VolumeTools tools, EngineCatalog engines, Dat
                     "this is a temporary copy: all changes, and all files that the client writes, are removed when it ends"
                 );
                 var code = await served.Client.AttachAsync([.. served.Shell, .. arguments], cancellationToken);
-                RequireClient(database, code);
+                if (code == ConfinedClient.NotFound)
+                {
+                    throw NoClient(database);
+                }
+
                 if (code != 0)
                 {
                     throw new DrException(
@@ -87,17 +92,12 @@ internal sealed class DatabaseCopy(VolumeTools tools, EngineCatalog engines, Dat
             ),
         };
 
-    private static void RequireClient(StoredDatabase database, int exitCode)
-    {
-        if (exitCode == ConfinedClient.NotFound)
-        {
-            throw new DrException(
-                ErrorCode.Failed,
-                $"cannot open {database.Name}: neither its image nor this machine has its client",
-                $"install {string.Join(" and ", database.Engine.Client!.Tools)} in /usr/bin"
-            );
-        }
-    }
+    private static DrException NoClient(StoredDatabase database) =>
+        new(
+            ErrorCode.Failed,
+            $"cannot open {database.Name}: neither its image nor this machine has its client",
+            $"install {string.Join(" and ", database.Engine.Client!.Tools)} in /usr/bin"
+        );
 
     private static string Describe(EngineVerdict verdict) =>
         verdict.Detail.Length == 0 ? verdict.Reason : $"{verdict.Reason}: {verdict.Detail}";

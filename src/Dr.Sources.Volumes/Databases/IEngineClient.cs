@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Dr.Infrastructure.Confinement;
 
 namespace Dr.Sources.Volumes.Databases;
@@ -26,16 +27,28 @@ internal sealed record ServedDatabase(
 );
 
 /// <param name="Name">Its parts, such as the database, the schema and the table.</param>
-/// <param name="Dump">The commands that print it as SQL, one after another.</param>
-internal sealed record ServedTable(string[] Name, params IReadOnlyList<string>[] Dump)
+/// <param name="WriteAsync">Prints it as SQL.</param>
+internal sealed record ServedTable(string[] Name, Func<TableDump, Task> WriteAsync)
 {
-    /// <summary>Why the dump may lack rows; null if it has all.</summary>
-    public string? Gap { get; init; }
+    /// <summary>Whether a text is its name, with or without the parts that qualify it. Each part may be quoted.</summary>
+    public bool Matches(string text)
+    {
+        var forms = Enumerable.Range(0, Name.Length).Select(start => Name[start..]).Append([Name[0], Name[^1]]);
+        var patterns = forms.Select(parts => string.Join(@"\.", parts.Select(PatternOf)));
+        return Regex.IsMatch(
+            text,
+            $@"^({string.Join('|', patterns)})\z",
+            RegexOptions.None,
+            Regex.InfiniteMatchTimeout
+        );
+    }
 
-    /// <summary>Whether a text is its name, with or without the parts that qualify it.</summary>
-    public bool Matches(string text) =>
-        text == $"{Name[0]}.{Name[^1]}"
-        || Enumerable.Range(0, Name.Length).Any(start => text == string.Join('.', Name[start..]));
+    public override string ToString() =>
+        string.Join('.', Name.Select(part => part.Contains('.') ? Quote(part, "\"") : part));
 
-    public override string ToString() => string.Join('.', Name);
+    private static string PatternOf(string part) =>
+        $"({string.Join('|', new[] { part, Quote(part, "\""), Quote(part, "`") }.Select(Regex.Escape))})";
+
+    private static string Quote(string part, string mark) =>
+        mark + part.Replace(mark, mark + mark, StringComparison.Ordinal) + mark;
 }

@@ -6,6 +6,7 @@
 #   backup found      the image has mariadb-backup
 #   elsewhere KIND    it has files outside its data directory
 #   engine NAME       a storage engine of MySQL that a clone does not copy
+#   time_zone ZONE    its default, as a name or as the present offset
 # shellcheck disable=SC2154 # client.sh sets $backup
 
 # Only an administrator may read the table of accounts.
@@ -16,6 +17,7 @@ sql "
     'innodb_data_home_dir', 'innodb_data_file_path', 'innodb_log_group_home_dir', 'innodb_undo_directory', 'aria_log_dir_path',
     'log_bin_basename', 'log_bin_index', 'relay_log_basename', 'relay_log_index', 'innodb_page_size', 'lower_case_table_names');
   SELECT DISTINCT 'library', plugin_library FROM information_schema.plugins WHERE plugin_status = 'ACTIVE';
+  SELECT 'time_zone', IF(@@global.time_zone = 'SYSTEM', TIME_FORMAT(TIMEDIFF(NOW(), UTC_TIMESTAMP()), '%H:%i'), @@global.time_zone);
   SELECT 'clone', 0 /*!80017 + 1 */" || exit
 
 if [ -n "$backup" ]; then

@@ -16,9 +16,17 @@ internal sealed class PostgreSqlClients : IEngineClient
           UNION
           SELECT root, inhrelid FROM tree JOIN pg_inherits ON inhparent = member)
         SELECT encode(convert_to(n.nspname, e), 'hex'), encode(convert_to(t.relname, e), 'hex'),
-          encode(convert_to(member::regclass::text, e), 'hex'), m.relpersistence
+          encode(convert_to(member::regclass::text, e), 'hex'), m.relpersistence, member
         FROM tree JOIN pg_class t ON t.oid = root JOIN pg_namespace n ON n.oid = t.relnamespace JOIN pg_class m ON m.oid = member,
           CAST(CASE getdatabaseencoding() WHEN 'SQL_ASCII' THEN 'SQL_ASCII' ELSE 'UTF8' END AS name) AS e
+        """;
+
+    private const string TimeZone = "timezone";
+
+    private const string KeepTimeZone = """
+        INSERT INTO pg_db_role_setting
+        SELECT d.oid, r.oid, ARRAY['TimeZone=' || current_setting('timezone')]
+        FROM pg_database d, pg_roles r WHERE datname = current_database() AND rolname = current_user
         """;
 
     public IReadOnlyList<string> Tools => ["psql", "pg_dump"];
@@ -39,7 +47,7 @@ internal sealed class PostgreSqlClients : IEngineClient
             {
                 try
                 {
-                    tables.AddRange(await ListAsync(sockets, name, stop));
+                    tables.AddRange(await ListAsync(cluster, sockets, name, stop));
                 }
                 catch (PostgresException error)
                 {
@@ -62,6 +70,7 @@ internal sealed class PostgreSqlClients : IEngineClient
     }
 
     private static async Task<IEnumerable<ServedTable>> ListAsync(
+        ClusterCheck cluster,
         string sockets,
         string database,
         CancellationToken cancellationToken
@@ -73,22 +82,39 @@ internal sealed class PostgreSqlClients : IEngineClient
             await session.QueryAsync(rollback[0], cancellationToken);
         }
 
+        await ApplyTimeZoneAsync(cluster, session, cancellationToken);
+
         // The names in the arguments are UTF-8, so the dump is too. The text of SQL_ASCII cannot be converted.
         var encoding = await session.QueryAsync("SHOW server_encoding", cancellationToken) is [["SQL_ASCII"]]
             ? "SQL_ASCII"
             : "UTF8";
+        var dumps = new PostgreSqlDump(sockets, database, Login(database), encoding);
         return from row in await session.QueryAsync(Tables, cancellationToken)
-            group row by (Schema: Text(row[0]), Table: Text(row[1])) into members
-            let selection = members.Select(member => $"--table={Text(member[2])}")
+            group new PostgreSqlDump.Member(row[4], Text(row[2]), IsUnlogged: row[3] == "u") by (
+                Schema: Text(row[0]),
+                Table: Text(row[1])
+            ) into members
             select new ServedTable(
                 [database, members.Key.Schema, members.Key.Table],
-                [.. Login(database), "pg_dump", "--strict-names", $"--encoding={encoding}", .. selection]
-            )
-            {
-                Gap = members.Any(member => member[3] == "u") ? "no backup has those of an unlogged table" : null,
-            };
+                dump => dumps.WriteAsync(dump, [.. members])
+            );
 
         static string Text(string hex) => Encoding.UTF8.GetString(Convert.FromHexString(hex));
+    }
+
+    // The sessions of the user get the zone of the server, or that of the database.
+    private static async Task ApplyTimeZoneAsync(
+        ClusterCheck cluster,
+        CheckSession session,
+        CancellationToken cancellationToken
+    )
+    {
+        var rows = await session.QueryAsync(CheckStatements.Settings, cancellationToken);
+        var zone =
+            PostgreSqlSettings.Parse(rows.Where(row => row[0] == "").Select(row => row[1])).GetValueOrDefault(TimeZone)
+            ?? cluster.Settings.OfServer.GetValueOrDefault(TimeZone, "GMT");
+        await session.ApplyAsync([new(TimeZone, zone)], cancellationToken);
+        await session.QueryAsync(KeepTimeZone, cancellationToken);
     }
 
     // As variables, so that the user's arguments can name others. Any socket leads to the server.

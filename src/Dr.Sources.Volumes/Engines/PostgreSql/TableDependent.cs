@@ -1,0 +1,81 @@
+namespace Dr.Sources.Volumes.Engines.PostgreSql;
+
+/// <summary>An object that <c>DROP TABLE … CASCADE</c> removes with a table, and that <c>pg_dump --table</c> leaves out.</summary>
+/// <param name="View">Its name if it is a view; otherwise empty.</param>
+/// <param name="IsMissing">A condition in SQL: the target lacks it, and has what it needs. Empty if Dr cannot create it.</param>
+/// <param name="Statement">Creates it, unless it is a view.</param>
+/// <remarks>Each character of its texts is one byte of the dump.</remarks>
+internal sealed record TableDependent(string Description, string View, string IsMissing, string Statement)
+{
+    // A view has its query in a rule. What belongs to a dumped object, such as an index, is dumped with that.
+    private const string Lost = """
+        WITH RECURSIVE lost(class, id, part, depth) AS (
+          SELECT 'pg_class'::regclass::oid, unnest(members), 0, 0 FROM given
+          UNION
+          SELECT CASE WHEN r.oid IS NULL THEN d.classid ELSE 'pg_class'::regclass::oid END, coalesce(r.ev_class, d.objid), d.objsubid, depth + 1
+          FROM lost JOIN pg_depend d ON d.refclassid = class AND d.refobjid = id AND part IN (0, d.refobjsubid)
+            LEFT JOIN pg_rewrite r ON d.classid = 'pg_rewrite'::regclass AND r.oid = d.objid AND r.rulename = '_RETURN'
+          WHERE r.ev_class IS DISTINCT FROM id AND depth < 100),
+        given(members) AS (SELECT CAST($1 AS oid[])),
+        separate AS (
+          SELECT class, id, part, max(depth) AS depth FROM lost
+          WHERE NOT EXISTS (SELECT FROM given WHERE class = 'pg_class'::regclass AND id = ANY (members))
+            AND (class IN ('pg_publication_rel'::regclass, 'pg_statistic_ext'::regclass) OR NOT EXISTS (
+              SELECT FROM pg_depend d JOIN lost owner ON d.refclassid = owner.class AND d.refobjid = owner.id AND owner.part = 0
+              WHERE d.classid = lost.class AND d.objid = lost.id AND d.deptype <> 'n'))
+          GROUP BY class, id, part)
+        """;
+
+    private const string MissingView = """
+        (SELECT format('to_regclass(%L) IS NULL', v.oid::regclass)
+            || string_agg(DISTINCT format(' AND to_regclass(%L) IS NOT NULL', d.refobjid::regclass), '')
+          FROM pg_rewrite r JOIN pg_depend d ON d.classid = 'pg_rewrite'::regclass AND d.objid = r.oid
+          WHERE r.ev_class = v.oid AND d.refclassid = 'pg_class'::regclass AND d.refobjid <> v.oid)
+        """;
+
+    private const string MissingKey = """
+        format('to_regclass(%1$L) IS NOT NULL AND NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = to_regclass(%1$L) AND conname = %2$L)',
+          k.conrelid::regclass, k.conname)
+        """;
+
+    // Rows that were added while the key was gone must not prevent the table from loading.
+    private const string AddKey = """
+        format('DO %L;', format(
+          'BEGIN EXECUTE %1$L; EXCEPTION WHEN foreign_key_violation THEN EXECUTE %2$L; RAISE WARNING USING MESSAGE = %3$L; END',
+          adding, adding || ' NOT VALID', format('rows of %s violate %I, so it is NOT VALID', k.conrelid::regclass, k.conname)))
+        """;
+
+    private const string MissingStatistics = """
+        format('NOT EXISTS (SELECT FROM pg_statistic_ext WHERE stxname = %L AND stxnamespace = to_regnamespace(%L))',
+          s.stxname, s.stxnamespace::regnamespace)
+        """;
+
+    private const string Query = $"""
+        {Lost}
+        SELECT pg_describe_object(class, id, part), v.oid::regclass::text,
+          CASE WHEN v.oid IS NOT NULL THEN {MissingView} WHEN k.oid IS NOT NULL THEN {MissingKey} WHEN s.oid IS NOT NULL THEN {MissingStatistics} END,
+          CASE WHEN k.oid IS NOT NULL THEN {AddKey} ELSE pg_get_statisticsobjdef(s.oid) || ';' END
+        FROM separate
+          LEFT JOIN pg_class v ON class = 'pg_class'::regclass AND v.oid = id AND part = 0 AND v.relkind IN ('v', 'm')
+          LEFT JOIN pg_constraint k ON class = 'pg_constraint'::regclass AND k.oid = id AND k.contype = 'f'
+          LEFT JOIN pg_statistic_ext s ON class = 'pg_statistic_ext'::regclass AND s.oid = id,
+          LATERAL (SELECT 'ALTER TABLE ' || k.conrelid::regclass || ' ADD CONSTRAINT ' || quote_ident(k.conname) || ' '
+            || pg_get_constraintdef(k.oid) AS adding) AS key
+        ORDER BY depth, id
+        """;
+
+    /// <param name="tables">The OIDs of a table and of its partitions.</param>
+    /// <param name="encoding">Of the dump.</param>
+    /// <returns>Each after those that it needs.</returns>
+    public static async Task<List<TableDependent>> ListAsync(
+        CheckSession session,
+        IEnumerable<string> tables,
+        string encoding,
+        CancellationToken cancellationToken
+    )
+    {
+        await session.QueryAsync("SELECT set_config('client_encoding', $1, false)", [encoding], cancellationToken);
+        var rows = await session.QueryAsync(Query, [$"{{{string.Join(',', tables)}}}"], cancellationToken);
+        return rows.ConvertAll(row => new TableDependent(row[0], row[1], row[2], row[3]));
+    }
+}
