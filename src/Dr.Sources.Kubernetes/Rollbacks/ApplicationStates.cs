@@ -25,6 +25,9 @@ internal sealed record ApplicationStates(
     /// <summary>All that was listed, also of other applications in the namespace.</summary>
     public required IReadOnlyList<ServedObject> Listed { get; init; }
 
+    /// <summary>By key: the objects of the state that belong to other applications.</summary>
+    public required IReadOnlyDictionary<string, ServedObject> Outside { get; init; }
+
     /// <summary>Those in which it has objects now.</summary>
     public required IReadOnlyList<string> AggregatedApis { get; init; }
 
@@ -76,6 +79,7 @@ internal sealed record ApplicationStates(
         return new(wanted, live, FindLater(live.Values, [.. stored.Values], wanted.Keys))
         {
             Listed = listed,
+            Outside = candidates.Where(item => !keys.Contains(item.Key)).ToDictionary(item => item.Key),
             AggregatedApis = unknown,
             Resolved = resolved with { ExcludesExport = true, Objects = [.. resolved.Objects.Select(Narrow)] },
         };

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
@@ -16,15 +17,11 @@ internal static class RollbackDecisions
 {
     public static IEnumerable<Decision> Of(ApplicationStates states, RollbackChanges changes)
     {
-        var withScratch = states.Live.Values.Where(item =>
-            PodSpecs.In(item.Content).SelectMany(pod => pod.Spec.ListAt("volumes")).Any(IsScratch)
-        );
         var deployers = states.Live.Values.SelectMany(item => Reconcilers.DeployersOf(item.Content)).Distinct();
         return
         [
             .. Listing("to STOP", "workload", changes.Stopped),
             .. Listing("to delete and create again", "object", changes.Recreated),
-            .. Listing("emptyDir and ephemeral volumes are LOST", "workload", withScratch.Select(LiveObject.Of)),
             .. Releases(states),
             .. from record in ApplicationStates.NewestRecords(states.Live.Values).Select(HelmRecord.Of)
             where record.IsDeploying
@@ -39,6 +36,27 @@ internal static class RollbackDecisions
                 "it would deploy the present state again; correct its source first"
             )),
         ];
+    }
+
+    /// <summary>A notice, so that the report has it too.</summary>
+    public static IEnumerable<Finding> LostScratch(ApplicationStates states)
+    {
+        var workloads = states
+            .Live.Values.Where(item =>
+                PodSpecs.In(item.Content).SelectMany(pod => pod.Spec.ListAt("volumes")).Any(IsScratch)
+            )
+            .Select(item => item.Key)
+            .ToList();
+        if (workloads.Count > 0)
+        {
+            yield return new(
+                Severity.Notice,
+                Codes.Volumes.Limit,
+                "emptyDir and ephemeral volumes",
+                $"are LOST when their pods stop, and no undo returns them: {string.Join(", ", workloads)}",
+                "put data that must last on a claim"
+            );
+        }
     }
 
     /// <summary>Those that depend on whether the files are stored.</summary>
@@ -115,7 +133,7 @@ internal static class RollbackDecisions
         where
             item.ToName().Type == ApiTypes.Claims
             && plan.LaterClaims!.Contains(new LaterClaim($"{item.Namespace}/{item.Name}") { IsStored = false })
-        let reason = $"it was created later, but stays because its files are not stored; to discard them, run {RemovalRules.DeleteCommand(item.ToName())}"
+        let reason = $"it was created later, but stays because its files are not stored; {Terminations.DeleteAfterBackup(RemovalRules.DeleteCommand(item.ToName()))}"
         select RestoreItem
             .Kept(RestoreParts.Objects, $"{item}", reason)
             .Require(!plan.Inventory.Rollback!.WithFiles, reason);

@@ -32,6 +32,8 @@ internal sealed class RollbackPlanner(ApiClient client, RestoreSource source, Re
         var states = await ApplicationStates.ReadAsync(client, types, plan.Inventory, source, cancellationToken);
         RequireStored(request, states);
         var changes = await new RollbackSurvey(client, types, states, plan).RunAsync(source, cancellationToken);
+        var neighbours = new NewerNeighbours(request, states);
+        changes = changes with { Doubts = [.. changes.Doubts, .. neighbours.Rows] };
         var inventory = plan.Inventory.RequiredObjects with
         {
             Resolved = states.Resolved,
@@ -55,6 +57,8 @@ internal sealed class RollbackPlanner(ApiClient client, RestoreSource source, Re
             Notices =
             [
                 .. plan.Notices.Where(notice => !IsOfRestore(notice) && !selection.Untouched.Contains(notice.Subject)),
+                .. neighbours.Notices,
+                .. RollbackDecisions.LostScratch(states),
             ],
         };
     }
