@@ -118,8 +118,7 @@ public sealed class CapturedClaimTests(SharedApiServer servers)
     private async Task<VolumeFixture> StartWithObjectsAsync()
     {
         var fixture = await VolumeFixture.StartAsync(servers);
-        fixture.Programs.Reconfigure("    volumes:\n      kubeconfig:", "    objects:\n      kubeconfig:");
-        fixture.Programs.Reconfigure("      directory: /", "    volumes:\n      directory: /");
+        fixture.AddObjects();
         return fixture;
     }
 }

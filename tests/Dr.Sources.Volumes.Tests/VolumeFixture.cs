@@ -198,6 +198,13 @@ internal sealed class VolumeFixture : IDisposable
     public void Change(string claim) =>
         File.WriteAllBytes(PathOf($"{claim}/random"), RandomNumberGenerator.GetBytes(1 << 20));
 
+    /// <summary>The points also get the objects of the cluster.</summary>
+    public void AddObjects()
+    {
+        Programs.Reconfigure("    volumes:\n      kubeconfig:", "    objects:\n      kubeconfig:");
+        Programs.Reconfigure("      directory: /", "    volumes:\n      directory: /");
+    }
+
     public void Configure(string line) => Programs.Reconfigure("      include:", $"      {line}\n      include:");
 
     public async Task<string> KubectlAsync(string line) =>

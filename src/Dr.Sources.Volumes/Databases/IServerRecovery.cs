@@ -59,6 +59,9 @@ internal sealed record RecoveredDatabase(string Summary)
     /// <summary>What Dr could not arrange. Each is a warning.</summary>
     public IReadOnlyList<ManualStep> Steps { get; init; } = [];
 
+    /// <summary>For a trait that is not checked, the record of the backup counts too.</summary>
+    public FoundTraits Traits { get; init; } = FoundTraits.None;
+
     /// <summary>A warning unless Dr sees all members serve; null if there is none.</summary>
     public ManualStep? Doubt { get; init; }
 }

@@ -25,6 +25,9 @@ public sealed record DatabaseMember(string Group, MemberRole Role)
     /// <summary>How many servers were following it.</summary>
     public int Followers { get; init; }
 
+    /// <summary>Those that the backup has seen; null if it has seen none.</summary>
+    public IReadOnlyList<DatabaseTrait>? Traits { get; init; }
+
     /// <summary>What else its engine needs for a restore. It holds no secret.</summary>
     public IReadOnlyDictionary<string, string>? Facts { get; init; }
 }

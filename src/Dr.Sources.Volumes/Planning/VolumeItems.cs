@@ -60,7 +60,14 @@ internal static class VolumeItems
                     : CauseOf(report, target.Snapshot.Name) is { } finding ? NotWritten(plan, finding)
                     : NotRestored(target.Snapshot.Name, "its files are not in place")
                 )
-                .Concat(volumes.Skipped.Select(finding => NotWritten(plan, finding)));
+                .Concat(volumes.Skipped.Select(finding => NotWritten(plan, finding)))
+                .Concat(
+                    report
+                        .OutcomeFindings.Where(finding => finding is { Code: Codes.Volumes.Limit, IsDegrading: true })
+                        .Select(finding =>
+                            NotRestored(finding.Subject, $"they {(finding.Unsealed ?? finding).Message}")
+                        )
+                );
 
     public static IEnumerable<(VolumeSnapshot Snapshot, string Volume)> Destinations(this VolumesRestorePlan volumes) =>
         [

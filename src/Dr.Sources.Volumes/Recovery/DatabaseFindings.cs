@@ -2,6 +2,7 @@ using Dr.Findings;
 using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Databases;
+using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
 
 namespace Dr.Sources.Volumes.Recovery;
@@ -9,6 +10,8 @@ namespace Dr.Sources.Volumes.Recovery;
 /// <summary>The warnings of a restore about one database. Pure.</summary>
 internal sealed class DatabaseFindings(RestorePlan plan, PlannedDatabase database)
 {
+    private const int MaxNamed = 10;
+
     public Finding Needs(ManualStep step) => Warning(Codes.Volumes.NotRecovered, database.Name, step);
 
     public Finding NotServing(string problem) =>
@@ -50,22 +53,77 @@ internal sealed class DatabaseFindings(RestorePlan plan, PlannedDatabase databas
             ]
             : [];
 
-    /// <summary>These keep the workloads of a clone stopped.</summary>
+    /// <summary>What its traits mean for this restore. The findings about a clone's claims keep their workloads stopped.</summary>
     /// <param name="recovered">Null if it was not recovered.</param>
-    public IEnumerable<Finding> OfClone(IServerRecovery engine, RecoveredDatabase? recovered)
+    public IEnumerable<Finding> OfTraits(IServerRecovery engine, RecoveredDatabase? recovered)
     {
-        var step = engine.BeforeCloneStarts(database);
+        var found = recovered?.Traits ?? FoundTraits.None;
+        var recorded = (database.First.Member.Traits ?? []).Where(trait => !found.IsChecked(trait));
+        foreach (var trait in found.All.Union(recorded))
+        {
+            // Only the recovery disables the subscriptions of a clone.
+            var isPending = database.IsClone && trait == DatabaseTrait.Subscriptions && !found.IsChecked(trait);
+            if (!isPending && TraitEffect.Of(trait, database.IsClone) is { } effect)
+            {
+                var subject = $"{database.Name} {effect.Title}";
+                var plain = new Finding(effect.Severity, Codes.Volumes.Limit, subject, effect.Consequence, effect.Hint);
+                yield return plain with
+                {
+                    Message = plain.Message + Names(found, trait),
+                    Unsealed = plain,
+                };
+            }
+        }
+
+        foreach (var step in database.IsClone ? BeforeCloneStarts(engine, recovered, found) : [])
+        {
+            foreach (var server in database.Servers)
+            {
+                yield return Warning(Codes.Objects.Collision, server.Claim, step);
+            }
+        }
+    }
+
+    private static string Names(FoundTraits found, DatabaseTrait trait) =>
+        found.NamesOf(trait).Distinct().ToList() switch
+        {
+            [] => "",
+            { Count: <= MaxNamed } names => $": {string.Join(", ", names)}",
+            var names => $": {string.Join(", ", names.Take(MaxNamed))} and {names.Count - MaxNamed} more",
+        };
+
+    private IEnumerable<ManualStep> BeforeCloneStarts(
+        IServerRecovery engine,
+        RecoveredDatabase? recovered,
+        FoundTraits found
+    )
+    {
+        const string Isolate =
+            "before you start the clone, give its namespace a NetworkPolicy that denies all egress; remove that when the clone no longer leads to other servers";
         if (database.Servers.Any(server => server.Member.Archives ?? recovered is null))
         {
-            step = new(
+            yield return new(
                 "may write to the archive of its original",
                 "before you start the clone, turn off its archiving, its restore command and its backup jobs, or give them another place"
             );
         }
 
-        return database.IsClone && step is not null
-            ? database.Servers.Select(server => Warning(Codes.Objects.Collision, server.Claim, step))
-            : [];
+        if (engine.BeforeCloneStarts(database) is { } step)
+        {
+            yield return step;
+        }
+
+        if (!found.IsChecked(DatabaseTrait.RemoteAccess))
+        {
+            yield return new(
+                "may use other servers, because Dr could not look for its subscriptions and remote tables",
+                Isolate
+            );
+        }
+        else if (found.All.Contains(DatabaseTrait.RemoteAccess))
+        {
+            yield return new($"may write to other servers{Names(found, DatabaseTrait.RemoteAccess)}", Isolate);
+        }
     }
 
     private string CommandForAll()

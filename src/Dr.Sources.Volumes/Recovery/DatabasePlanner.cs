@@ -44,7 +44,7 @@ internal sealed class DatabasePlanner(
         var captured = VolumesFacts.Of(source.Point.Manifest).Snapshots;
         var groups = DatabaseGroups.Of(await IdentifyAsync(captured, cancellationToken));
         var planned = groups.FindAll(group =>
-            group.Exists(server => IsInTarget(server.Snapshot)) && !IsLeftToHook(group)
+            group.Exists(server => IsInTarget(server.Snapshot)) && (IsCloned(group[0].Snapshot) || !IsLeftToHook(group))
         );
         if (planned.Count == 0)
         {
@@ -130,6 +130,12 @@ internal sealed class DatabasePlanner(
 
     private bool IsInTarget(VolumeSnapshot snapshot) =>
         _claims.ContainsKey(snapshot.Name) || volumes.Reattached.Contains(snapshot.Volume);
+
+    // A clone must not start before its ties to other systems are known.
+    private bool IsCloned(VolumeSnapshot snapshot) =>
+        _claims.TryGetValue(snapshot.Name, out var claim)
+        && NamespaceOf(snapshot.Name) != VolumeSnapshot.Unbound
+        && NamespaceOf(claim) != NamespaceOf(snapshot.Name);
 
     private bool HasRecovery(SnapshotDatabase database) =>
         database.PartOf is null && engines.Named(database.Engine).Recovery is not null;

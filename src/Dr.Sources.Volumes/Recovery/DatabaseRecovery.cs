@@ -145,7 +145,7 @@ internal sealed class DatabaseRecovery(
             return new(
                 database.Name,
                 RecoveryResult.AsStored,
-                [.. incomplete, .. findings.OfClone(RecoveryOf(database), null)]
+                [.. incomplete, .. findings.OfTraits(RecoveryOf(database), null)]
             );
         }
 
@@ -171,7 +171,7 @@ internal sealed class DatabaseRecovery(
                 .. incomplete,
                 .. recovered.Steps.Select(findings.Needs),
                 .. findings.OfOtherMembers(),
-                .. findings.OfClone(RecoveryOf(database), recovered),
+                .. findings.OfTraits(RecoveryOf(database), recovered),
             ]
         )
         {
@@ -200,7 +200,7 @@ internal sealed class DatabaseRecovery(
                 {
                     Unsealed = findings.Needs(new(Summary, RecoveryOf(database).DescribeManualRecovery(database))),
                 },
-                .. findings.OfClone(RecoveryOf(database), null),
+                .. findings.OfTraits(RecoveryOf(database), null),
             ]
         );
     }

@@ -92,7 +92,9 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
         };
         plan = volumes is null
             ? plan
-            : LogDecisions.Add(await AddCheckedAsync(plan, volumes, point, cancellationToken), point);
+            : DatabaseLimits.Add(
+                LogDecisions.Add(await AddCheckedAsync(plan, volumes, point, cancellationToken), point)
+            );
         return await AddStepsAsync(plan, point, cancellationToken);
 
         IReadOnlyList<VolumeSnapshot> Chosen() => VolumeSelection.Choose(inventory.RequiredVolumes, captured);

@@ -16,6 +16,8 @@ public abstract class LogSite(SharedApiServer servers) : IAsyncLifetime
 
     private protected VolumeFixture Fixture { get; private set; } = null!;
 
+    private protected SharedApiServer Servers => servers;
+
     private protected static CancellationToken Cancellation => VolumeFixture.Cancellation;
 
     private protected static DateTimeOffset Now => TimeProvider.System.GetUtcNow();

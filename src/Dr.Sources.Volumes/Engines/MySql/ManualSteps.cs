@@ -7,7 +7,7 @@ namespace Dr.Sources.Volumes.Engines.MySql;
 internal static class ManualSteps
 {
     public const string Bootstrap =
-        "stop all members. On the one whose data counts, set `safe_to_bootstrap: 1` in grastate.dat, and start it with `--wsrep-new-cluster`. "
+        "stop all members, and run `dr-service backup`, because the others lose their data. On the one whose data counts, set `safe_to_bootstrap: 1` in grastate.dat, and start it with `--wsrep-new-cluster`. "
         + "On the others, delete grastate.dat and gvwstate.dat, and start them";
 
     private const string OfMariaDb =
@@ -47,6 +47,14 @@ internal static class ManualSteps
     /// <returns>Null if all its addresses lead to the clone's own servers.</returns>
     public static ManualStep? BeforeCloneStarts(PlannedDatabase database)
     {
+        if (database.Servers.Any(server => server.Has(MemberFacts.GroupReplication)))
+        {
+            return new(
+                "may join the replication group of its original",
+                "start each member with `--group-replication-start-on-boot=OFF`, and give it another group_replication_group_name and only the clone's members as seeds"
+            );
+        }
+
         var isUnknown = database.Servers.Count > 1 && !database.Servers.All(server => server.Has(MemberFacts.Copy));
         if (!isUnknown && !database.Servers.Any(server => server.Has(MemberFacts.AbsoluteAddress)))
         {

@@ -15,7 +15,8 @@ internal sealed record MySqlLogin(DatabaseServer Server, string Variables, ILook
     /// <summary>Begins each script that runs in the server's container.</summary>
     public static readonly string Client = EmbeddedScript.Read(typeof(MySqlLogin), "client.sh");
 
-    private static readonly string s_probe = Client + EmbeddedScript.Read(typeof(MySqlLogin), "probe.sh");
+    private static readonly string s_probe =
+        Client + MySqlRecovery.FindTables + EmbeddedScript.Read(typeof(MySqlLogin), "probe.sh");
     private static readonly string s_replication = Client + EmbeddedScript.Read(typeof(MySqlLogin), "replication.sh");
 
     /// <summary>Of the official images and Bitnami's. Its replicas have the password of their primary.</summary>
@@ -51,6 +52,8 @@ internal sealed record MySqlLogin(DatabaseServer Server, string Variables, ILook
     public BinaryLogs? KeptLogs => Topology is { NeedsLogs: true } ? BinaryLogs : null;
 
     private Topology? Topology { get; init; }
+
+    private IReadOnlyList<DatabaseTrait> Traits { get; init; } = [];
 
     /// <summary>As the server sees it.</summary>
     public string TemporaryDirectory => Setting("tmpdir").Split(':')[0];
@@ -111,7 +114,11 @@ internal sealed record MySqlLogin(DatabaseServer Server, string Variables, ILook
             if (result.Succeeded)
             {
                 var login = new MySqlLogin(server, variables, ByName(result.Output)).Checked();
-                return login with { Replication = await login.ReadReplicationAsync(cancellationToken) };
+                return login with
+                {
+                    Replication = await login.ReadReplicationAsync(cancellationToken),
+                    Traits = new FoundTraits(result.Output).All,
+                };
             }
 
             refusal ??= result.LastLine;
@@ -140,8 +147,15 @@ internal sealed record MySqlLogin(DatabaseServer Server, string Variables, ILook
             };
     }
 
-    public DatabaseMember? MemberAmong(IReadOnlyList<IServerLogin> group) =>
-        Topology?.ToMember([.. KeptLogs?.Facts(Server.Data) ?? [], .. RelayFacts(), (MemberFacts.Engine, Engine.Name)]);
+    public DatabaseMember? MemberAmong(IReadOnlyList<IServerLogin> group)
+    {
+        var member = Topology?.ToMember([
+            .. KeptLogs?.Facts(Server.Data) ?? [],
+            .. RelayFacts(),
+            (MemberFacts.Engine, Engine.Name),
+        ]);
+        return member is null || Traits.Count == 0 ? member : member with { Traits = Traits };
+    }
 
     public async Task<IServerCopy?> StartAsync(SessionHost node, CancellationToken cancellationToken) =>
         await MySqlCopy.StartAsync(this, node, cancellationToken);

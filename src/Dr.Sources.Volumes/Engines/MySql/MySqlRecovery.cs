@@ -1,3 +1,4 @@
+using Dr.Infrastructure.Hosts;
 using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
@@ -7,13 +8,26 @@ namespace Dr.Sources.Volumes.Engines.MySql;
 /// <summary>Makes the restored members of a MariaDB or MySQL database replicate again. It never copies the data of one over another.</summary>
 internal sealed class MySqlRecovery : IServerRecovery
 {
+    public static string FindTables { get; } = EmbeddedScript.Read(typeof(MySqlRecovery), "find-tables.sh");
+
     public Task<DatabaseMember?> IdentifyAsync(StoredDirectory data, CancellationToken cancellationToken) =>
         StoredMember.IdentifyAsync(data, cancellationToken);
 
-    public async Task<RecoveredDatabase> RecoverAsync(StagedDatabase database, CancellationToken cancellationToken) =>
-        database.Plan.First.Has(MemberFacts.Galera)
+    public async Task<RecoveredDatabase> RecoverAsync(StagedDatabase database, CancellationToken cancellationToken)
+    {
+        var recovered = database.Plan.First.Has(MemberFacts.Galera)
             ? await GaleraRecovery.RunAsync(database, cancellationToken)
             : await new ReplicaRecovery(database).RunAsync(cancellationToken);
+        try
+        {
+            return recovered with { Traits = new(await database.First.RunAsync(FindTables, [], cancellationToken)) };
+        }
+        catch (RecoveryException)
+        {
+            // A single server needs no recovery, so its node may lack the programs for a sandbox. Its clone then stays stopped.
+            return recovered;
+        }
+    }
 
     public ManualStep? BeforeCloneStarts(PlannedDatabase database) => ManualSteps.BeforeCloneStarts(database);
 

@@ -8,7 +8,8 @@ namespace Dr.Sources.Volumes.Engines.PostgreSql;
 /// <param name="Present">The highest timeline in the files that are replaced; 0 if those are gone.</param>
 /// <param name="Restored">The highest timeline that an earlier run has put in place there; 0 if none has.</param>
 /// <param name="Waiting">The oldest segment that the replaced files have not archived; null if there is none.</param>
-internal sealed record LaterHistory(long Present, long Restored, string? Waiting)
+/// <param name="Output">For <see cref="FoundTraits"/>.</param>
+internal sealed record LaterHistory(long Present, long Restored, string? Waiting, string Output)
 {
     private const string WriteScript = """umask 077; mkdir -p "${1%/*}" && echo "$2" >"$1" """;
 
@@ -30,7 +31,7 @@ internal sealed record LaterHistory(long Present, long Restored, string? Waiting
             cancellationToken
         );
         var values = output.Split('\n').Select(line => line.Split(' ')).ToLookup(words => words[0], words => words[^1]);
-        return new(Highest(values["present"]), Highest(values["restored"]), values["waiting"].FirstOrDefault());
+        return new(Highest(values["present"]), Highest(values["restored"]), values["waiting"].FirstOrDefault(), output);
     }
 
     /// <summary>The user may put the old files back, and then only this shows that the timeline was used.</summary>

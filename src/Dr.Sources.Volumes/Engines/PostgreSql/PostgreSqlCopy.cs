@@ -16,22 +16,6 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
 {
     private const string Label = "backup_label";
     private const string Control = PostgreSqlEngine.Control;
-    private const string Slot = "'dr_' || pg_backend_pid()";
-
-    private const string PermanentSlotsQuery = """
-        SELECT slot_name
-        FROM pg_replication_slots
-        WHERE slot_type = 'physical' AND NOT temporary
-        """;
-
-    // The column wal_status came with PostgreSQL 13.
-    private const string OwnSlotQuery = $"""
-        SELECT slot_name
-        FROM pg_replication_slots
-        WHERE slot_name = {Slot}
-          AND restart_lsn IS NOT NULL
-          AND to_jsonb(pg_replication_slots) ->> 'wal_status' IS DISTINCT FROM 'lost'
-        """;
 
     private static readonly TimeSpan s_replication = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);
@@ -41,6 +25,7 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
     private (WalRange Wal, byte[] Label, byte[] Control)? _stopped;
     private long _mark;
     private bool _sharesClaim;
+    private List<DatabaseTrait> _traits = [];
 
     public DatabaseServer Server => login.Server;
 
@@ -155,8 +140,9 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
         var global = await data.OpenAsync("global", cancellationToken);
         await data.WriteAsync(Label, label, stored, names[0], cancellationToken);
         await global.WriteAsync(Control, control, stored, names[0], cancellationToken);
-        var slots = await QueryAsync(PermanentSlotsQuery, cancellationToken);
+        var slots = await QueryAsync(CopyStatements.PermanentSlots, cancellationToken);
         await KeepSlotsAsync(await data.OpenAsync("pg_replslot", cancellationToken), slots, cancellationToken);
+        _traits = (await QueryAsync(CopyStatements.Traits, cancellationToken)).ConvertAll(Enum.Parse<DatabaseTrait>);
         _sharesClaim = await OtherFiles.ExistAsync(Server, editors, cancellationToken);
     }
 
@@ -167,6 +153,7 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
             {
                 LogEnd = IsReplica || member.Role != MemberRole.Primary ? null : Range.End,
                 SharesClaim = _sharesClaim,
+                Traits = _traits.Count == 0 ? null : _traits,
             };
 
     public ValueTask DisposeAsync() => session.DisposeAsync();
@@ -212,7 +199,7 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
         }
 
         // If the slot was invalidated, a segment may have been recycled while it was read.
-        if (await QueryAsync(OwnSlotQuery, cancellationToken) is [] || !names.TrueForAll(stored.Has))
+        if (await QueryAsync(CopyStatements.OwnSlot, cancellationToken) is [] || !names.TrueForAll(stored.Has))
         {
             throw WalRange.Removed();
         }
@@ -254,7 +241,10 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
             "SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('idle_session_timeout', 'transaction_timeout')",
             cancellationToken
         );
-        await QueryAsync($"SELECT pg_create_physical_replication_slot({Slot}, true, true)", cancellationToken);
+        await QueryAsync(
+            $"SELECT pg_create_physical_replication_slot({CopyStatements.Slot}, true, true)",
+            cancellationToken
+        );
         var start = login.MajorVersion >= 15 ? "pg_backup_start('dr', true)" : "pg_start_backup('dr', true, false)";
         var row = await RowAsync(
             $"SELECT {start} - '0/0', pg_size_bytes(current_setting('wal_segment_size')), pg_is_in_recovery()",

@@ -29,6 +29,8 @@ internal sealed class PostgreSqlRecovery : IServerRecovery
     private static readonly string s_receive =
         $"entries='{Replicated}'\n" + EmbeddedScript.Read(typeof(PostgreSqlRecovery), "fill-replica.sh");
 
+    private static readonly string s_inspect = EmbeddedScript.Read(typeof(PostgreSqlRecovery), "inspect.sh");
+
     public static string Promote { get; } = EmbeddedScript.Read(typeof(PostgreSqlRecovery), "promote.sh");
 
     public static string ReceiveWal { get; } = EmbeddedScript.Read(typeof(PostgreSqlRecovery), "receive-wal.sh");
@@ -96,7 +98,7 @@ internal sealed class PostgreSqlRecovery : IServerRecovery
         }
 
         if (
-            output.Trim().Split(' ') is not [var number, var position, var prepared]
+            output.Trim().Split('\n')[^1].Split(' ') is not [var number, var position, var prepared]
             || !long.TryParse(number, null, out var timeline)
         )
         {
@@ -123,6 +125,9 @@ internal sealed class PostgreSqlRecovery : IServerRecovery
         {
             Timeline = timeline,
             Steps = prepared == "0" ? [] : [s_prepared],
+
+            // The backup of a running server has no logical slots, so only the backup itself and the replaced files know of them.
+            Traits = new($"{output}\n{string.Concat(histories.Select(history => history.Output))}"),
         };
     }
 
@@ -134,16 +139,17 @@ internal sealed class PostgreSqlRecovery : IServerRecovery
     {
         var primary = database.First;
         var lowest = $"{Timelines.Choose(database, histories)}";
+        var script = $"inspects=yes clone={(database.Plan.IsClone ? "yes" : "no")}\n{s_inspect}\n{Promote}";
         if (database.Log is not { } log)
         {
             var waiting = histories[0].Present == 0 ? "all" : histories[0].Waiting ?? "none";
-            return primary.RunWithProgramsAsync(Promote, [lowest, waiting], cancellationToken);
+            return primary.RunWithProgramsAsync(script, [lowest, waiting], cancellationToken);
         }
 
         var range = ParametersOf(log.Replay);
         return primary.FeedAsync(
             new("pg_wal", ReceiveWal, range, log.WriteAsync),
-            stop => primary.RunWithProgramsAsync(Promote, [lowest, "none", .. range], stop),
+            stop => primary.RunWithProgramsAsync(script, [lowest, "none", .. range], stop),
             cancellationToken
         );
     }

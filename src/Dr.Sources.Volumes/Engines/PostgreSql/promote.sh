@@ -3,7 +3,8 @@
 # $1: the lowest number that the new timeline may have
 # $2: the oldest segment that the source has never archived, `none`, or `all` if that is unknown
 # $3, $4: if receive-wal.sh adds WAL meanwhile, its first two parameters
-# Prints the timeline, the position at which it begins, and the number of prepared transactions.
+# $inspects: not empty if inspect.sh precedes it
+# The last line of its output has the timeline, the position at which it begins, and the number of prepared transactions.
 timeline=$1 waiting=$2 end=${3:-} forks=${4:-}
 read -r major <PG_VERSION || exit 1
 umask 077
@@ -148,7 +149,7 @@ if [ "$(control 'Database cluster state')" = 'shut down' ] && [ ! -e backup_labe
 fi
 
 # The server also shuts down cleanly if it cannot open the database, for example without its locale. Its control file has the result.
-"$bin/postgres" --single -D "$HOME" template1 </dev/null >/dev/null 2>"$HOME/log" || true
+{ [ -z "${inspects:-}" ] || cluster_statements; } | "$bin/postgres" --single -D "$HOME" template1 >/dev/null 2>"$HOME/log" || true
 if [ "$(control 'Database cluster state') $(control "Latest checkpoint's TimeLineID")" != "shut down $timeline" ]; then
   fail "$(grep -m 1 -E '^(PANIC|FATAL)' "$HOME/log" || echo "the server has ended after: $(tail -n 1 "$HOME/log")")"
 fi
@@ -164,6 +165,8 @@ if [ -n "$end" ]; then
 fi
 write_history "$timeline" "$position"
 [ $((timeline - 1)) = "$current" ] || rm "$(history_of $((timeline - 1)))"
+[ -z "${inspects:-}" ] || inspect
+[ "$(control 'Database cluster state')" = 'shut down' ] || fail "the server has ended after: $(tail -n 1 "$HOME/log")"
 [ ! -e .dr-auto.conf ] || mv .dr-auto.conf postgresql.auto.conf
 rm -f backup_label.old
 rename_forks _dr _init
