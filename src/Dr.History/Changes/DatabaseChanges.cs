@@ -40,13 +40,13 @@ public static class DatabaseChanges
             _ => null,
         };
 
-    /// <summary>Of each routine it keeps only the last event, with the number of the others.</summary>
+    /// <summary>Of the events that recur it keeps only the first, with the number of the others.</summary>
     internal static IEnumerable<LogEvent> Fold(IReadOnlyList<LogEvent> events)
     {
-        var routines = Recurrence.RoutinesIn(events).ToList();
+        var groups = Recurrence.GroupsIn(events).ToList();
         return events
-            .Except(routines.SelectMany(routine => routine))
-            .Concat(routines.Select(routine => routine[^1] with { Repeats = routine.Count - 1 }));
+            .Except(groups.SelectMany(group => group))
+            .Concat(groups.Select(group => group[0] with { Repeats = group.Count - 1 }));
     }
 
     /// <summary>One for each transaction.</summary>
@@ -82,6 +82,6 @@ public static class DatabaseChanges
             LogEventKind.DropTable => $"DROP TABLE {change.Table} (about {rows})",
             _ => $"DROP DATABASE {change.Table} (about {rows})",
         };
-        return change.Repeats is { } repeats ? $"{what}, and {HumanText.Count(repeats, "time")} before" : what;
+        return change.Repeats is { } repeats ? $"{what}, and {HumanText.Count(repeats, "time")} since" : what;
     }
 }

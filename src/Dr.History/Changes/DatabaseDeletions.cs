@@ -80,12 +80,20 @@ public sealed class DatabaseDeletions(IReadOnlyList<DatabaseEvents> databases, b
             [{ PrecedesGap: true }] => "the log has a gap after the last one, which may be a restore",
             [var only] when now - only.First.Time > s_recent => "the last one is more than an hour old",
             [var only] when !only.Events[0].IsTotal => "a job may have made the last one",
+            [var only] when FollowsOthers(only.Events[0]) => "its table has earlier deletions",
             _ => null,
         };
 
+    // The last of many batches empties its table too.
+    private bool FollowsOthers(LogEvent deletion) =>
+        deletion.Kind == LogEventKind.Delete
+        && databases
+            .SelectMany(database => database.Events)
+            .Any(other => other.Kind == deletion.Kind && other.Name == deletion.Name && other.Time < deletion.Time);
+
     private static List<Candidate> CandidatesIn(DatabaseEvents database, DateTimeOffset since)
     {
-        var routine = Recurrence.RoutinesIn(database.Events).SelectMany(events => events);
+        var routine = Recurrence.RoutineAmong(database.Events);
         var candidates = new List<Candidate>();
         foreach (var found in database.Events.Except(routine).Where(found => found.Time >= since))
         {

@@ -10,6 +10,9 @@ internal static class Recurrence
     // A mistake in a table that has routine deletions too is much larger than those.
     private const int Factor = 10;
 
+    // A mistake may consist of many statements too.
+    private static readonly TimeSpan s_shortestRoutine = TimeSpan.FromMinutes(10);
+
     private static readonly TimeSpan s_day = TimeSpan.FromDays(1);
     private static readonly TimeSpan s_tolerance = TimeSpan.FromHours(1);
 
@@ -17,8 +20,17 @@ internal static class Recurrence
     public static TimeSpan Context => s_day + s_tolerance;
 
     /// <param name="events">Oldest first.</param>
-    /// <returns>The events of each routine, oldest first.</returns>
-    public static IEnumerable<List<LogEvent>> RoutinesIn(IEnumerable<LogEvent> events) =>
+    /// <returns>Those that recur, and cannot be the parts of one mistake.</returns>
+    public static IEnumerable<LogEvent> RoutineAmong(IEnumerable<LogEvent> events) =>
+        GroupsIn(events)
+            .Where(group =>
+                IsDaily(group) || (group[^1].Time - group[0].Time >= s_shortestRoutine && !IsDraining(group))
+            )
+            .SelectMany(group => group);
+
+    /// <param name="events">Oldest first.</param>
+    /// <returns>The events that recur, in groups of similar ones.</returns>
+    public static IEnumerable<List<LogEvent>> GroupsIn(IEnumerable<LogEvent> events) =>
         events
             .GroupBy(found => (found.Kind, found.Name, found.Column, found.IsTotal, IsSeries: found.Transactions > 1))
             .Select(WithoutLargest)
@@ -30,6 +42,10 @@ internal static class Recurrence
         var median = Math.Max(1, sizes[(sizes.Count - 1) / 2]);
         return [.. events.Where(found => found.Rows < Factor * median)];
     }
+
+    // The table of a queue or a purge fills up again.
+    private static bool IsDraining(List<LogEvent> events) =>
+        2 * (events[0].RowsLeft + events[0].Rows - events[^1].RowsLeft) > events.Sum(found => found.Rows);
 
     private static bool IsDaily(List<LogEvent> events) =>
         events.Exists(earlier => events.Exists(later => (later.Time - earlier.Time - s_day).Duration() <= s_tolerance));

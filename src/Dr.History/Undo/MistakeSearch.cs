@@ -18,6 +18,9 @@ internal sealed record Mistake(IReadOnlyList<Removal> Members, IReadOnlyList<Rem
     /// <summary>Other deletions that the user may mean just as well.</summary>
     public IReadOnlyList<Removal> Rivals { get; init; } = [];
 
+    /// <summary>It looks like the routine of a pipeline, and to take it back would discard other changes.</summary>
+    public bool IsDoubtful { get; init; }
+
     /// <summary>It has deleted the requested item itself, and not only some of its contents.</summary>
     public bool IsOfItem { get; init; }
 
@@ -36,7 +39,7 @@ internal sealed record Mistake(IReadOnlyList<Removal> Members, IReadOnlyList<Rem
             );
         }
 
-        if (Rivals.Count > 0)
+        if (Rivals.Count > 0 || IsDoubtful)
         {
             var lines = Rivals
                 .Append(First)
@@ -44,7 +47,10 @@ internal sealed record Mistake(IReadOnlyList<Removal> Members, IReadOnlyList<Rem
                 .Select(removal =>
                     $"{removal.Option}  deleted {names.Of(removal.Last.Name)} at {HumanText.Time(removal.Time)}"
                 );
-            throw new SeveralDeletionsException([.. lines]);
+            throw new SeveralDeletionsException(
+                [.. lines],
+                Rivals.Count == 0 ? "the last one has only replaced an object" : null
+            );
         }
 
         return First.ToChange(names.Of(First.Last.Name));
@@ -108,7 +114,11 @@ internal sealed class MistakeSearch(Timeline timeline, int item, ObjectSelection
             && (removal.Born.Order < ofUser.Order || removal.Time - removal.Born.Time > s_shortLife)
         );
         var rival = EarlierWhole(mistake) ?? ofLasting?.Root;
-        return mistake with { Rivals = [.. EarlierRivals(mistake).Append(rival).OfType<Removal>().Distinct()] };
+        return mistake with
+        {
+            Rivals = [.. EarlierRivals(mistake).Append(rival).OfType<Removal>().Distinct()],
+            IsDoubtful = Overwrites && !mistake.IsOfItem && IsReplacement(mistake),
+        };
     }
 
     /// <summary>Whether a restore has brought them back. Objects that were merely deployed again may lack their data.</summary>
@@ -118,11 +128,14 @@ internal sealed class MistakeSearch(Timeline timeline, int item, ObjectSelection
             removal.Return is not null || removal.Facts.Keeper != Keeper.User || removal.Born.Order > removal.Root.Order
         );
 
+    private bool IsReplacement(Mistake mistake) =>
+        mistake.Members.All(member => timeline.Replacements.Include(member.Root));
+
     // If a request only adds what is missing, the last deletion can be undone, and the earlier ones reported. But a replacement is
     // probably not what the user means.
     private IEnumerable<Removal> EarlierRivals(Mistake mistake)
     {
-        var isReplacement = mistake.Members.All(member => timeline.Replacements.Include(member.Root));
+        var isReplacement = IsReplacement(mistake);
         if (mistake.IsOfItem || !(isReplacement || Overwrites))
         {
             return [];

@@ -46,6 +46,9 @@ public sealed class ObjectResolution : IDisposable
     /// <summary>Whether etcd has the objects below another prefix than the one at which a sandbox reads them.</summary>
     public bool HasOtherPrefix => _reader is { Intervals.Count: > 0, IsDecodable: false };
 
+    /// <summary>Whether a mistake that was found has deleted a requested item itself.</summary>
+    public bool HasDeletedItem => _mistakes.Any(mistake => mistake?.IsOfItem == true);
+
     private bool IsCopy => _request.Options.As is not null;
 
     /// <summary>The sandbox starts in the background, while the store is read.</summary>
@@ -187,6 +190,16 @@ public sealed class ObjectResolution : IDisposable
             ],
         };
     }
+
+    /// <summary>Whether an object that a user has deleted since a time, in a mistake that was found, is still missing.</summary>
+    public bool HasOpenDeletion(DateTimeOffset since) =>
+        _mistakes
+            .SelectMany(mistake => mistake?.Members ?? [])
+            .Any(removal =>
+                removal is { Return: null, Keeper: Keeper.User, IsOfRollback: false }
+                && removal.Time >= since
+                && !_timeline!.Replacements.Include(removal)
+            );
 
     public void Dispose() => _reader.Dispose();
 

@@ -226,7 +226,9 @@ internal sealed class RequestResolution(
 
         var deletions = await DatabaseDeletions.ReadAsync(history!, items, now, cancellationToken);
         var isOfObjects = deletions.Newest is null || deletions.Newest < ofObjects?.Time;
-        if (isOfObjects && request.Rollback is null)
+
+        // To set files back to the wrong deletion would discard good rows.
+        if (isOfObjects && request.Rollback is null && (deletions.Newest is null || objects!.HasDeletedItem))
         {
             return null;
         }
@@ -235,12 +237,14 @@ internal sealed class RequestResolution(
         {
             throw new DrException(
                 ErrorCode.Usage,
-                $"no database of {request.Rollback} has a stored drop, truncation, or large delete or update in the last day, apart from those that recur",
+                $"no database of {request.Rollback} has a stored drop, truncation, or large delete or update in the last day, apart from routine ones",
                 $"choose a moment with `dr-restore history namespace/{request.Rollback!.Namespace}`, and use --at; the logs need continuous.databases in dr.yaml"
             );
         }
 
-        var entry = deletions.Choose(isOfObjects || request.Rollback is null ? ofObjects : null);
+        var mayBeOfObjects =
+            isOfObjects || request.Rollback is null || objects?.HasOpenDeletion(now.AddDays(-1)) == true;
+        var entry = deletions.Choose(mayBeOfObjects ? ofObjects : null);
         var what = $"{DatabaseChanges.Describe(entry.Changes)} at {RestoreMoment.Text(entry.Time)}";
         if (!writesFiles)
         {

@@ -42,17 +42,16 @@ public sealed record LogEvent(DateTimeOffset Time, LogEventKind Kind, string Nam
     /// <summary>Null unless it is a series of deletions. It then has the time of the first.</summary>
     public long? Transactions { get; init; }
 
-    /// <summary>A delete has left no rows, by the estimate.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool HasEmptied { get; init; }
+    /// <summary>The estimate after a delete. Null for other events, and if the delete shows that the estimate was wrong.</summary>
+    public long? RowsLeft { get; init; }
 
-    /// <summary>Null unless it stands for this many earlier ones too.</summary>
+    /// <summary>Null unless it stands for this many later ones too.</summary>
     [JsonIgnore]
     public long? Repeats { get; init; }
 
     /// <summary>Nothing is left of the rows, the column, the table or the database.</summary>
     [JsonIgnore]
-    public bool IsTotal => Kind > LogEventKind.Delete || HasEmptied;
+    public bool IsTotal => Kind > LogEventKind.Delete || RowsLeft == 0;
 }
 
 public enum LogEventKind

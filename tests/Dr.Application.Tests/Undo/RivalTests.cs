@@ -22,6 +22,12 @@ public sealed class RivalTests
     public void An_object_that_is_deleted_and_created_again_is_a_replacement() =>
         Assert.Equal([Key], RivalsOf(_story.Delete(Key).Wait(Hours).Delete(App).Create(App)));
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_replacement_alone_is_no_reason_to_discard_other_changes(bool overwrites) =>
+        Assert.Equal(overwrites, _story.Create(Second).Delete(First).Find(overwrites: overwrites)!.IsDoubtful);
+
     [Fact]
     public void An_earlier_replacement_is_neither_a_rival_nor_a_loss()
     {

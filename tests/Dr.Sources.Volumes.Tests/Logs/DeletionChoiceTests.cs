@@ -12,7 +12,7 @@ public sealed class DeletionChoiceTests
 
     private static readonly DateTimeOffset s_now = new(2027, 1, 4, 12, 0, 0, TimeSpan.Zero);
 
-    /// <param name="events">Each as <c>MINUTES AGO:KIND:ROWS</c>.</param>
+    /// <param name="events">Each as <c>MINUTES AGO:KIND:ROWS</c>, and optionally the rows that are left.</param>
     [Theory]
     [InlineData("10:dropTable:500", 10)]
     [InlineData("10:dropColumn:0", 10)]
@@ -20,7 +20,15 @@ public sealed class DeletionChoiceTests
     [InlineData("10:truncate:5 9.99:delete:200", 10)]
     [InlineData("1700:delete:4000 260:delete:4100 10:dropColumn:300", 10)]
     [InlineData($"{Queue} 10:dropTable:5", 10)]
-    [InlineData($"{Queue} 10:emptied:900", 10)]
+    [InlineData($"{Queue} 10:emptied:900", null)]
+    [InlineData(
+        "30:dropTable:1 10:delete:400 9.999:delete:400 9.998:delete:400 9.997:delete:400 9.996:delete:400",
+        null
+    )]
+    [InlineData(
+        "50:dropTable:1 40:delete:99:900 30:delete:99:801 20:delete:99:702 10:delete:99:603 5:delete:99:504",
+        null
+    )]
     [InlineData("10:delete:4000", null)]
     [InlineData("10:update:4000", null)]
     [InlineData("70:dropTable:500", null)]
@@ -66,7 +74,7 @@ public sealed class DeletionChoiceTests
         var folded = DatabaseChanges.Fold(Parse($"{Queue} 10:delete:90000")).OrderBy(found => found.Time);
 
         Assert.Equal(
-            ["pvc/db: DELETE FROM t (90000 rows)", "pvc/db: DELETE FROM t (400 rows), and 4 times before"],
+            ["pvc/db: DELETE FROM t (200 rows), and 4 times since", "pvc/db: DELETE FROM t (90000 rows)"],
             DatabaseChanges.EntriesOf("db", folded).Select(entry => DatabaseChanges.Describe(entry.Changes))
         );
         Assert.Null(new DatabaseDeletions([new("shop/db", Ago(99), s_now, Parse(Queue))], true, s_now).Newest);
@@ -117,6 +125,12 @@ public sealed class DeletionChoiceTests
                 ? LogEventKind.Delete
                 : Enum.Parse<LogEventKind>(words[1], ignoreCase: true)
             orderby time
-            select new LogEvent(time, kind, "t", long.Parse(words[2], null)) { HasEmptied = words[1] == "emptied" },
+            select new LogEvent(time, kind, "t", long.Parse(words[2], null))
+            {
+                RowsLeft =
+                    words[1] == "emptied" ? 0
+                    : words is [_, _, _, var left] ? long.Parse(left, null)
+                    : null,
+            },
         ];
 }

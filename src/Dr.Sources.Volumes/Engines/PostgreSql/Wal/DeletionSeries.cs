@@ -46,6 +46,9 @@ internal sealed class DeletionSeries
         }
     }
 
+    /// <summary>Whether the table is in a series that will be listed.</summary>
+    public bool IsEmptying(KnownTable table) => _open.TryGetValue(table, out var series) && series.IsLarge;
+
     /// <summary>Removes and returns those that have ended by a time. Each has the time of its first transaction.</summary>
     public List<LogEvent> TakeEnded(DateTimeOffset now)
     {
@@ -66,10 +69,7 @@ internal sealed class DeletionSeries
     private void End(Series series)
     {
         _open.Remove(series.Table);
-        if (
-            series is { Transactions: > 1, Lost: >= FewestRows, Table.Name: [_, ..] }
-            && 2 * series.Lost >= series.RowsBefore
-        )
+        if (series.IsLarge)
         {
             _ended.Add(series);
         }
@@ -82,5 +82,8 @@ internal sealed class DeletionSeries
         public long Lost { get; set; }
 
         public long Transactions { get; set; }
+
+        public bool IsLarge =>
+            Transactions > 1 && Lost >= FewestRows && 2 * Lost >= RowsBefore && Table.Name is [_, ..];
     }
 }

@@ -109,7 +109,7 @@ internal sealed class EventFinder(TableCatalog catalog)
             var (database, table, kind, rows) = candidate;
             if (table.Name != "" && (kind == LogEventKind.DropTable ? KindOfRemoval(candidate) : kind) is { } certain)
             {
-                segment.Add(new(time, certain, database.NameOf(table), rows) { HasEmptied = candidate.HasEmptied });
+                segment.Add(new(time, certain, database.NameOf(table), rows) { RowsLeft = candidate.RowsLeft });
             }
         }
 
@@ -169,10 +169,15 @@ internal sealed class EventFinder(TableCatalog catalog)
             var table = database.TableOf(use.File.Number);
             table.Rows += position > table.CountedUntil ? use.Inserted : use.Deleted;
             table.IsCopied |= use.IsCopied;
-            if (IsLarge(use.Deleted, FewestDeleted, table))
+
+            // The last batches of a series are half of what is left.
+            if (IsLarge(use.Deleted, _series.IsEmptying(table) ? ManyRows : FewestDeleted, table))
             {
                 found.Add(
-                    new(database, table, LogEventKind.Delete, use.Deleted) { HasEmptied = use.Deleted >= table.Rows }
+                    new(database, table, LogEventKind.Delete, use.Deleted)
+                    {
+                        RowsLeft = use.Deleted <= table.Rows ? table.Rows - use.Deleted : null,
+                    }
                 );
             }
 
@@ -200,6 +205,6 @@ internal sealed class EventFinder(TableCatalog catalog)
 
         public List<FileUse> Uses { get; init; } = [];
 
-        public bool HasEmptied { get; init; }
+        public long? RowsLeft { get; init; }
     }
 }
