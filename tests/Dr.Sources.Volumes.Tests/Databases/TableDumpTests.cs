@@ -45,6 +45,37 @@ public sealed class TableDumpTests(SharedApiServer servers) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_partition_loads_beside_its_parent_without_wider_rights_and_whatever_has_happened_to_its_keys()
+    {
+        await using var server = await StartPostgresAsync(_fixture, ["data"]);
+        Write([
+            """
+            CREATE TABLE users AS SELECT 1 AS id; ALTER TABLE users ADD PRIMARY KEY (id);
+            CREATE TABLE events (day int PRIMARY KEY, note text, author int REFERENCES users) PARTITION BY RANGE (day);
+            CREATE TABLE early PARTITION OF events FOR VALUES FROM (0) TO (9); CREATE INDEX ON events (note);
+            CREATE TABLE posts (id serial, author int REFERENCES users); CREATE VIEW drafts AS TABLE posts;
+            INSERT INTO events VALUES (1, 'a', 1); INSERT INTO posts VALUES (1, 1);
+            CREATE ROLE reader; GRANT INSERT ON posts TO reader;
+            ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO reader; ALTER DEFAULT PRIVILEGES GRANT USAGE ON SEQUENCES TO PUBLIC;
+            """,
+        ]);
+        await server.RunAsync(Load);
+        var before = await server.RunAsync(Dump);
+        await _fixture.BackUpAsync();
+
+        foreach (var table in new[] { "early", "posts" })
+        {
+            await server.RunAsync($"{Psql} 'DROP TABLE {table} CASCADE'");
+            await GetAsync(table);
+            await server.RunAsync($"{Load} && createdb {table} && {Load} {table}");
+        }
+
+        Assert.Equal(before, await server.RunAsync(Dump));
+        await server.RunAsync($"{Psql} 'DROP TABLE posts CASCADE; TRUNCATE events; DELETE FROM users'");
+        Assert.Contains("so it is NOT VALID", await server.RunAsync($"{Load} 2>&1"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task PostgreSQL_names_what_the_output_lacks_and_has_the_time_zone_of_the_server()
     {
         await using var server = await StartPostgresAsync(_fixture, ["data"]);
@@ -52,6 +83,7 @@ public sealed class TableDumpTests(SharedApiServer servers) : IAsyncLifetime
             """
             CREATE TABLE customers (id int PRIMARY KEY); CREATE TABLE orders (customer int REFERENCES customers);
             CREATE FUNCTION newest() RETURNS customers LANGUAGE sql AS 'TABLE customers';
+                CREATE VIEW greeting AS TABLE customers UNION SELECT id FROM newest();
             ALTER DATABASE postgres SET timezone = 'Asia/Tokyo';
             """,
         ]);

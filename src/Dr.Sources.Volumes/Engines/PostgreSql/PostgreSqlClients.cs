@@ -84,11 +84,6 @@ internal sealed class PostgreSqlClients : IEngineClient
 
         await ApplyTimeZoneAsync(cluster, session, cancellationToken);
 
-        // The names in the arguments are UTF-8, so the dump is too. The text of SQL_ASCII cannot be converted.
-        var encoding = await session.QueryAsync("SHOW server_encoding", cancellationToken) is [["SQL_ASCII"]]
-            ? "SQL_ASCII"
-            : "UTF8";
-        var dumps = new PostgreSqlDump(sockets, database, Login(database), encoding);
         return from row in await session.QueryAsync(Tables, cancellationToken)
             group new PostgreSqlDump.Member(row[4], Text(row[2]), IsUnlogged: row[3] == "u") by (
                 Schema: Text(row[0]),
@@ -96,7 +91,7 @@ internal sealed class PostgreSqlClients : IEngineClient
             ) into members
             select new ServedTable(
                 [database, members.Key.Schema, members.Key.Table],
-                dump => dumps.WriteAsync(dump, [.. members])
+                dump => PostgreSqlDump.WriteAsync(dump, sockets, database, Login(database), [.. members])
             );
 
         static string Text(string hex) => Encoding.UTF8.GetString(Convert.FromHexString(hex));

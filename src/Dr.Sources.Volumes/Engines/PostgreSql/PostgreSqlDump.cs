@@ -1,37 +1,81 @@
 using System.Text;
 using Dr.Sources.Volumes.Databases;
+using Npgsql;
 
 namespace Dr.Sources.Volumes.Engines.PostgreSql;
 
-/// <summary>Writes tables of one database with pg_dump, and adds what was dropped with them.</summary>
-/// <param name="login">Begins the command of a client.</param>
-/// <param name="encoding">Of the dump.</param>
-internal sealed class PostgreSqlDump(string sockets, string database, string[] login, string encoding)
+/// <summary>Writes one table of a temporary copy with pg_dump, and adds what was dropped with it. It changes that copy.</summary>
+/// <param name="session">Each character of its texts is one byte of the dump.</param>
+/// <param name="program">The command of pg_dump, without its tables.</param>
+internal sealed class PostgreSqlDump(TableDump dump, CheckSession session, string[] program)
 {
     // pg_dump prints money in the locale of the copy, and does not say so.
     private const string Header = "SET lc_monetary = 'C';\n";
 
+    /// <param name="login">Begins the command of a client.</param>
     /// <param name="members">The table and its partitions.</param>
-    public async Task WriteAsync(TableDump dump, IReadOnlyList<Member> members)
+    public static async Task WriteAsync(
+        TableDump dump,
+        string sockets,
+        string database,
+        string[] login,
+        IReadOnlyList<Member> members
+    )
+    {
+        await using var session = await CheckSession.OpenAsync(sockets, database, dump.Cancellation);
+
+        // The names in the arguments are UTF-8, so the dump is too. The text of SQL_ASCII cannot be converted.
+        var isAscii = await session.QueryAsync("SHOW server_encoding", dump.Cancellation) is [["SQL_ASCII"]];
+        var encoding = isAscii ? "SQL_ASCII" : "UTF8";
+        await session.QueryAsync($"SET client_encoding = '{encoding}'", dump.Cancellation);
+        string[] program = [.. login, "pg_dump", "--strict-names", $"--encoding={encoding}"];
+        await new PostgreSqlDump(dump, session, program).WriteAsync(members);
+    }
+
+    private async Task WriteAsync(IReadOnlyList<Member> members)
     {
         if (members.Any(member => member.IsUnlogged))
         {
             dump.Warn("may lack rows: no backup has those of an unlogged table");
         }
 
-        await dump.WriteAsync(Header);
-        await dump.RunAsync(CommandFor(members.Select(member => member.Name)));
-
-        await using var session = await CheckSession.OpenAsync(sockets, database, dump.Cancellation);
-        var ids = members.Select(member => member.Id);
-        foreach (var dependent in await TableDependent.ListAsync(session, ids, encoding, dump.Cancellation))
+        var ids = $"{{{string.Join(',', members.Select(member => member.Id))}}}";
+        var detached = await DetachAsync(ids);
+        var dependents = await TableDependent.ListAsync(session, ids, dump.Cancellation);
+        foreach (var row in await QueryAsync(DumpStatements.DropForeignKeys, ids))
         {
-            await WriteAsync(dump, dependent);
+            await session.QueryAsync(row[0], dump.Cancellation);
+        }
+
+        await dump.WriteAsync(Header);
+        await WriteRelationsAsync(members.Select(member => member.Name), ids);
+        foreach (var dependent in dependents)
+        {
+            await WriteAsync(dependent);
+        }
+
+        foreach (var row in detached)
+        {
+            await WriteIfAsync(row[1], () => WriteLineAsync(row[2]));
         }
     }
 
-    // The output must also load where the dependent still exists, and into a new database.
-    private async Task WriteAsync(TableDump dump, TableDependent dependent)
+    private async Task<List<string[]>> DetachAsync(string ids)
+    {
+        var rows = await QueryAsync(DumpStatements.Partitions, ids);
+        try
+        {
+            await session.QueryAsync(string.Join(';', rows.Select(row => row[0]).Append("SELECT")), dump.Cancellation);
+            return rows;
+        }
+        catch (PostgresException error) when (CheckSession.IsOfStatement(error))
+        {
+            dump.Warn($"may not load without its parent: {CheckSession.Readable(error.MessageText)}");
+            return [];
+        }
+    }
+
+    private async Task WriteAsync(TableDependent dependent)
     {
         if (dependent.IsMissing.Length == 0)
         {
@@ -40,19 +84,36 @@ internal sealed class PostgreSqlDump(string sockets, string database, string[] l
             return;
         }
 
-        await WriteBytesAsync($"\nSELECT {dependent.IsMissing} AS dr_missing \\gset\n\\if :dr_missing\n");
-        await (
-            dependent.View.Length == 0
-                ? WriteBytesAsync(dependent.Statement)
-                : dump.RunAsync(CommandFor([CheckSession.Readable(dependent.View)]))
+        await WriteIfAsync(
+            dependent.IsMissing,
+            () =>
+                dependent.View.Length == 0
+                    ? WriteLineAsync(dependent.Statement)
+                    : WriteRelationsAsync([CheckSession.Readable(dependent.View)], $"{{{dependent.Id}}}")
         );
-        await WriteBytesAsync("\n\\endif\n");
-
-        Task WriteBytesAsync(string text) => dump.WriteAsync(Encoding.Latin1.GetBytes(text));
     }
 
-    private string[] CommandFor(IEnumerable<string> names) =>
-        [.. login, "pg_dump", "--strict-names", $"--encoding={encoding}", .. names.Select(name => $"--table={name}")];
+    private async Task WriteRelationsAsync(IEnumerable<string> names, string ids)
+    {
+        await dump.RunAsync([.. program, .. names.Select(name => $"--table={name}")]);
+        foreach (var row in await QueryAsync(DumpStatements.RevokeOthers, ids))
+        {
+            await WriteLineAsync(row[0]);
+        }
+    }
+
+    // The output must also load where the object still exists, and into a new database.
+    private async Task WriteIfAsync(string condition, Func<Task> writeAsync)
+    {
+        await WriteLineAsync($"\nSELECT {condition} AS dr_needed \\gset\n\\if :dr_needed");
+        await writeAsync();
+        await WriteLineAsync("\\endif");
+    }
+
+    private Task WriteLineAsync(string text) => dump.WriteAsync(Encoding.Latin1.GetBytes($"{text}\n"));
+
+    private Task<List<string[]>> QueryAsync(string query, string ids) =>
+        session.QueryAsync(query, [ids], dump.Cancellation);
 
     /// <param name="Name">With its schema, and quoted.</param>
     public sealed record Member(string Id, string Name, bool IsUnlogged);

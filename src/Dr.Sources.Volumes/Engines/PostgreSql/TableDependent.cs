@@ -1,11 +1,12 @@
 namespace Dr.Sources.Volumes.Engines.PostgreSql;
 
-/// <summary>An object that <c>DROP TABLE … CASCADE</c> removes with a table, and that <c>pg_dump --table</c> leaves out.</summary>
+/// <summary>A foreign key of a table, or an object that <c>DROP TABLE … CASCADE</c> removes and <c>pg_dump --table</c> leaves out.</summary>
+/// <param name="Id">Its OID.</param>
 /// <param name="View">Its name if it is a view; otherwise empty.</param>
 /// <param name="IsMissing">A condition in SQL: the target lacks it, and has what it needs. Empty if Dr cannot create it.</param>
 /// <param name="Statement">Creates it, unless it is a view.</param>
 /// <remarks>Each character of its texts is one byte of the dump.</remarks>
-internal sealed record TableDependent(string Description, string View, string IsMissing, string Statement)
+internal sealed record TableDependent(string Id, string Description, string View, string IsMissing, string Statement)
 {
     // A view has its query in a rule. What belongs to a dumped object, such as an index, is dumped with that.
     private const string Lost = """
@@ -20,7 +21,9 @@ internal sealed record TableDependent(string Description, string View, string Is
         separate AS (
           SELECT class, id, part, max(depth) AS depth FROM lost
           WHERE NOT EXISTS (SELECT FROM given WHERE class = 'pg_class'::regclass AND id = ANY (members))
-            AND (class IN ('pg_publication_rel'::regclass, 'pg_statistic_ext'::regclass) OR NOT EXISTS (
+            AND (class IN ('pg_publication_rel'::regclass, 'pg_statistic_ext'::regclass)
+              OR (class = 'pg_constraint'::regclass AND id IN (SELECT oid FROM pg_constraint WHERE contype = 'f' AND conparentid = 0))
+              OR NOT EXISTS (
               SELECT FROM pg_depend d JOIN lost owner ON d.refclassid = owner.class AND d.refobjid = owner.id AND owner.part = 0
               WHERE d.classid = lost.class AND d.objid = lost.id AND d.deptype <> 'n'))
           GROUP BY class, id, part)
@@ -28,21 +31,26 @@ internal sealed record TableDependent(string Description, string View, string Is
 
     private const string MissingView = """
         (SELECT format('to_regclass(%L) IS NULL', v.oid::regclass)
-            || string_agg(DISTINCT format(' AND to_regclass(%L) IS NOT NULL', d.refobjid::regclass), '')
+            || string_agg(DISTINCT CASE d.refclassid
+              WHEN 'pg_class'::regclass THEN format(' AND to_regclass(%L) IS NOT NULL', d.refobjid::regclass)
+              WHEN 'pg_proc'::regclass THEN format(' AND to_regprocedure(%L) IS NOT NULL', d.refobjid::regprocedure)
+              WHEN 'pg_type'::regclass THEN format(' AND to_regtype(%L) IS NOT NULL', d.refobjid::regtype) END, '')
           FROM pg_rewrite r JOIN pg_depend d ON d.classid = 'pg_rewrite'::regclass AND d.objid = r.oid
-          WHERE r.ev_class = v.oid AND d.refclassid = 'pg_class'::regclass AND d.refobjid <> v.oid)
+          WHERE r.ev_class = v.oid AND d.refobjid <> v.oid)
         """;
 
     private const string MissingKey = """
-        format('to_regclass(%1$L) IS NOT NULL AND NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = to_regclass(%1$L) AND conname = %2$L)',
-          k.conrelid::regclass, k.conname)
+        format('to_regclass(%1$L) IS NOT NULL AND to_regclass(%3$L) IS NOT NULL AND NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = to_regclass(%1$L) AND conname = %2$L)',
+          k.conrelid::regclass, k.conname, k.confrelid::regclass)
         """;
 
-    // Rows that were added while the key was gone must not prevent the table from loading.
+    // Rows that have changed while the key was gone must not prevent the table from loading. A partitioned table takes no invalid key.
     private const string AddKey = """
         format('DO %L;', format(
-          'BEGIN EXECUTE %1$L; EXCEPTION WHEN foreign_key_violation THEN EXECUTE %2$L; RAISE WARNING USING MESSAGE = %3$L; END',
-          adding, adding || ' NOT VALID', format('rows of %s violate %I, so it is NOT VALID', k.conrelid::regclass, k.conname)))
+          'BEGIN EXECUTE %1$L; EXCEPTION WHEN foreign_key_violation THEN %2$s RAISE WARNING USING MESSAGE = %3$L; END',
+          adding, CASE WHEN relkind <> 'p' THEN format('EXECUTE %L;', adding || ' NOT VALID') END,
+          format('rows of %s violate %I, so it is %s', k.conrelid::regclass, k.conname,
+            CASE WHEN relkind <> 'p' THEN 'NOT VALID' ELSE 'NOT ADDED; correct them, and run: ' || adding END)))
         """;
 
     private const string MissingStatistics = """
@@ -52,9 +60,9 @@ internal sealed record TableDependent(string Description, string View, string Is
 
     private const string Query = $"""
         {Lost}
-        SELECT pg_describe_object(class, id, part), v.oid::regclass::text,
+        SELECT id, pg_describe_object(class, id, part), v.oid::regclass::text,
           CASE WHEN v.oid IS NOT NULL THEN {MissingView} WHEN k.oid IS NOT NULL THEN {MissingKey} WHEN s.oid IS NOT NULL THEN {MissingStatistics} END,
-          CASE WHEN k.oid IS NOT NULL THEN {AddKey} ELSE pg_get_statisticsobjdef(s.oid) || ';' END
+          CASE WHEN k.oid IS NOT NULL THEN (SELECT {AddKey} FROM pg_class WHERE oid = k.conrelid) ELSE pg_get_statisticsobjdef(s.oid) || ';' END
         FROM separate
           LEFT JOIN pg_class v ON class = 'pg_class'::regclass AND v.oid = id AND part = 0 AND v.relkind IN ('v', 'm')
           LEFT JOIN pg_constraint k ON class = 'pg_constraint'::regclass AND k.oid = id AND k.contype = 'f'
@@ -64,18 +72,15 @@ internal sealed record TableDependent(string Description, string View, string Is
         ORDER BY depth, id
         """;
 
-    /// <param name="tables">The OIDs of a table and of its partitions.</param>
-    /// <param name="encoding">Of the dump.</param>
+    /// <param name="tables">An array with the OIDs of a table and of its partitions.</param>
     /// <returns>Each after those that it needs.</returns>
     public static async Task<List<TableDependent>> ListAsync(
         CheckSession session,
-        IEnumerable<string> tables,
-        string encoding,
+        string tables,
         CancellationToken cancellationToken
     )
     {
-        await session.QueryAsync("SELECT set_config('client_encoding', $1, false)", [encoding], cancellationToken);
-        var rows = await session.QueryAsync(Query, [$"{{{string.Join(',', tables)}}}"], cancellationToken);
-        return rows.ConvertAll(row => new TableDependent(row[0], row[1], row[2], row[3]));
+        var rows = await session.QueryAsync(Query, [tables], cancellationToken);
+        return rows.ConvertAll(row => new TableDependent(row[0], row[1], row[2], row[3], row[4]));
     }
 }

@@ -34,9 +34,9 @@ internal static class SqliteDump
         FROM columns, target
         """;
 
-    // The definition of an index may end with a comment.
+    // A definition may end with a comment.
     private const string Definitions = """
-        SELECT sql || CASE WHEN instr(sql, '--') AND type = 'index' AND substr(sql, -1) <> char(10) THEN char(10) ELSE '' END || ';' FROM sqlite_master, given
+        SELECT sql || CASE WHEN instr(sql, '--') AND substr(sql, -1) <> char(10) THEN char(10) ELSE '' END || ';' FROM sqlite_master, given
         WHERE tbl_name = given.name COLLATE NOCASE AND sql IS NOT NULL
         """;
 
