@@ -37,6 +37,36 @@ public sealed class UndoPartTests : RollbackCluster
     }
 
     [Fact]
+    public async Task A_claim_that_the_StatefulSet_has_created_again_is_a_row()
+    {
+        await ApplyAsync(Disk("data"), Workload("StatefulSet", "db", "old", WithClaim));
+        await AssertImagesAsync("old");
+        await KubectlAsync("-n shop wait pvc --all --for=jsonpath={.status.phase}=Bound");
+        await Stage.BackUpAsync(Cancellation);
+        await KubectlAsync("-n shop scale sts/db --replicas=0");
+        await KubectlAsync("-n shop wait pvc/data-db-0 --for=delete");
+        await KubectlAsync("-n shop scale sts/db --replicas=1");
+        await AssertImagesAsync("old");
+
+        var restore = (await RunAsync("restore sts/db -n shop --from latest --overwrite --yes")).AssertExitCode(3);
+
+        Assert.Contains("add pvc/shop/data-db-0", restore.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_workload_of_a_clone_is_not_started_on_files_that_the_run_has_not_checked()
+    {
+        await ApplyAsync(Workload("StatefulSet", "db", "old", WithClaim));
+        await AssertImagesAsync("old");
+        await Stage.BackUpAsync(Cancellation);
+        await RunAsync("restore pvc/data-db-0 -n shop --from latest --as copy --no-files --yes");
+
+        (await RunAsync("restore sts/db -n shop --from latest --as copy --overwrite --yes")).AssertExitCode(3);
+
+        Assert.Equal("0", await KubectlAsync("-n copy get sts/db -o jsonpath={.spec.replicas}"));
+    }
+
+    [Fact]
     public async Task A_refused_write_has_a_hint_that_deletes_nothing_and_works()
     {
         await Stage.BackUpAsync(Cancellation);

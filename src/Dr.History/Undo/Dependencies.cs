@@ -114,8 +114,7 @@ internal sealed class Dependencies(
             var mayBeDeleted = !isCurrent && workload.State.Name.Type.Kind == "StatefulSet";
             if ((isDeleted || mayBeDeleted) && timeline.Unmarked(key, workload.Order) is { } claim)
             {
-                var role = isDeleted ? ObjectRole.Related : ObjectRole.Needed;
-                choice.Add(claim, role, workload.Order).NeededBy.Add(workload.State.Key);
+                choice.Add(claim, ObjectRole.Needed, workload.Order).NeededBy.Add(workload.State.Key);
             }
         }
     }

@@ -85,6 +85,7 @@ internal sealed class ResolvedList(ObjectChoice choice, StateDecoder decoder, Ob
             new(state.Value.Version, chosen.Role)
             {
                 NeededBy = chosen.Role == ObjectRole.Needed ? chosen.NeededBy : null,
+                Volume = chosen.Role == ObjectRole.Needed ? content.TextAt("spec", "volumeName") : null,
             }
         );
         var rule = RestoreRules.Why(state.Name, RestoreRules.WouldRunAgain(state.Name.Type, content, isCopy), new());

@@ -40,6 +40,9 @@ public sealed record Obstacle(string Message, string Hint);
 
 public sealed record ResolvedObject(ObjectVersion Version, ObjectRole Role)
 {
+    /// <summary>For a claim that is <see cref="ObjectRole.Needed"/>: the PersistentVolume that it had. Otherwise null.</summary>
+    public string? Volume { get; init; }
+
     /// <summary>For <see cref="ObjectRole.Needed"/>: the earlier entries that need it, by their keys.</summary>
     public IReadOnlyList<string>? NeededBy { get; init; }
 }

@@ -5,23 +5,26 @@ using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.Sources.Kubernetes.Recovery;
 
-/// <summary>Finds the claims that a selected workload had, and that are neither selected nor in the target. Only a restore from the export has such.</summary>
+/// <summary>Finds the claims that a selected workload had, and that are not selected although the target has lost them.</summary>
 internal static class ClaimsLeftOut
 {
-    public static async Task<List<RestoreItem>> FindMissingAsync(
+    public static string Replaced(ObjectName claim) =>
+        $"it was created again since, is not selected, and may have an empty volume; {Hint(claim)}";
+
+    /// <summary>For a restore from the export. A resolved request has such claims among its objects or its losses.</summary>
+    public static async Task<List<RestoreItem>> FindAsync(
         ApiClient client,
         ObjectsInventory inventory,
         SelectedObjects selected,
+        DateTimeOffset? capturedAt,
         CancellationToken cancellationToken
     )
     {
         var rows = new List<RestoreItem>();
         foreach (var claim in inventory.NamespaceMapping is null ? selected.ClaimsLeftOut : [])
         {
-            if (await IsMissingAsync(client, claim, cancellationToken))
+            if (await FindProblemAsync(client, claim, capturedAt, cancellationToken) is { } reason)
             {
-                var reason =
-                    $"it is gone and is not selected, so its workload gets an empty volume, or none; add pvc/{claim.Namespace}/{claim.Name} to the command";
                 rows.Add(new RestoreItem(RestoreParts.Objects, $"{claim}").AtBest(ItemState.NotRestored, reason));
             }
         }
@@ -29,20 +32,28 @@ internal static class ClaimsLeftOut
         return rows;
     }
 
-    private static async Task<bool> IsMissingAsync(
+    private static string Hint(ObjectName claim) => $"add pvc/{claim.Namespace}/{claim.Name} to the command";
+
+    private static async Task<string?> FindProblemAsync(
         ApiClient client,
         ObjectName claim,
+        DateTimeOffset? capturedAt,
         CancellationToken cancellationToken
     )
     {
         try
         {
-            return await client.FindAsync(claim, cancellationToken) is null;
+            if (await client.FindAsync(claim, cancellationToken) is not { } live)
+            {
+                return $"it is gone and is not selected, so its workload gets an empty volume, or none; {Hint(claim)}";
+            }
+
+            return live.TimeAt("metadata", "creationTimestamp") > capturedAt ? Replaced(claim) : null;
         }
         catch (ClusterException exception) when (exception.Kind == ClusterErrorKind.Forbidden)
         {
             // An account that may only write workloads can still restore them.
-            return false;
+            return null;
         }
     }
 }

@@ -79,6 +79,10 @@ internal sealed class CloneSurvey(ApiClient client, ObjectsInventory inventory, 
             {
                 stops.Stop(item, danger);
             }
+            else if (await FindUncheckedClaimAsync(item, cancellationToken) is { } claim)
+            {
+                stops.Stop(item, $"this run does not check whether the files of {claim} lead outside the clone");
+            }
         }
 
         Findings.AddRange(
@@ -140,6 +144,28 @@ internal sealed class CloneSurvey(ApiClient client, ObjectsInventory inventory, 
             variable.TextAt("valueFrom", holder.Type == ApiTypes.Secrets ? "secretKeyRef" : "configMapKeyRef", "name")
             == holder.Name
         select variable.TextAt("name")!;
+
+    // An earlier run may have left the workload stopped for what it found in those files.
+    private async Task<ObjectName?> FindUncheckedClaimAsync(
+        SelectedObject workload,
+        CancellationToken cancellationToken
+    )
+    {
+        var claims = ClaimUse
+            .NamesIn(workload.Content!)
+            .Select(claim => workload.Name with { Type = ApiTypes.Claims, Name = claim })
+            .Where(claim => inventory.Volumes != VolumeMode.Fill || !selected.All.Exists(item => item.Name == claim));
+        foreach (var claim in claims)
+        {
+            if (await client.FindAsync(claim, cancellationToken) is { } existing && !HeldClaims.IsHeld(existing))
+            {
+                var live = await client.FindAsync(workload.Name, cancellationToken);
+                return (long?)live.At("status", "replicas") > 0 ? null : claim;
+            }
+        }
+
+        return null;
+    }
 
     private JsonObject? FindStored(ObjectName name) =>
         selected.All.Concat(selected.OtherSecrets).FirstOrDefault(item => item.Name == name)?.Content;

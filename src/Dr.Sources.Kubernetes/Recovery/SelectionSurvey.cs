@@ -205,7 +205,10 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
         if (inventory.Kind.ExaminesTarget)
         {
             selection = await _target.AddMissingAsync(inventory, decoded, selected.All, selection, cancellationToken);
-            if (await ClaimsLeftOut.FindMissingAsync(client, inventory, selected, cancellationToken) is [_, ..] rows)
+            if (
+                await ClaimsLeftOut.FindAsync(client, inventory, selected, source.CapturedAt, cancellationToken)
+                is [_, ..] rows
+            )
             {
                 selection = selection with { Later = [.. selection.Later ?? [], .. rows] };
             }

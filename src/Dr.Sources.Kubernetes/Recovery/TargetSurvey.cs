@@ -67,6 +67,13 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source, TimeP
             }
         }
 
+        // A claim that exists is never replaced unless it is selected.
+        var replaced =
+            from item in resolved.Objects
+            where isSameCluster && item.Volume is not null
+            let name = item.Version.ToName()
+            where Found(name) is { } live && live.TextAt("spec", "volumeName") != item.Volume
+            select new LostObject(item.Version, $"{name}", LossKind.Changed, ClaimsLeftOut.Replaced(name));
         var restored = kept.Select(item => item.Version.Key).ToHashSet();
         var losses = resolved.Losses.Where(loss =>
             loss.Kind == LossKind.Unreadable
@@ -76,7 +83,7 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source, TimeP
                 && StillApplies(loss)
             )
         );
-        return inventory with { Resolved = resolved with { Objects = kept, Losses = [.. losses] } };
+        return inventory with { Resolved = resolved with { Objects = kept, Losses = [.. losses, .. replaced] } };
     }
 
     /// <param name="decoded">Null unless the request was resolved.</param>
