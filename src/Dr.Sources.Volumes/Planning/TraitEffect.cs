@@ -33,7 +33,7 @@ internal sealed record TraitEffect(string Title, Severity Severity, string Conse
             (DatabaseTrait.UnloggedTables, _) => new(
                 "unlogged tables",
                 Severity.Warning,
-                "are empty, because neither the backup of a running server nor its log has their rows",
+                "are empty, and unlogged sequences start again, because neither the backup of a running server nor its log has their data",
                 "let the application fill them again; `ALTER TABLE NAME SET LOGGED` protects one from then on"
             ),
             (DatabaseTrait.MemoryTables, _) => new(

@@ -22,7 +22,9 @@ public sealed class TieTests(SharedApiServer servers) : LogSite(servers)
         await AddClaimAsync();
         await using var server = await StartPostgresAsync(Fixture, ["data"], "--encoding=UTF8");
         await SqlAsync(server, $"ALTER SYSTEM SET wal_level = logical; {Subscribe} CREATE DATABASE \"-sh öp\";");
-        await server.RunAsync("PGDATABASE='-sh öp' psql -c 'CREATE UNLOGGED TABLE carts AS SELECT 1 AS id'");
+        await server.RunAsync(
+            "PGDATABASE='-sh öp' psql -c 'CREATE UNLOGGED TABLE carts AS SELECT 1 AS id; CREATE UNLOGGED SEQUENCE next'"
+        );
         await server.DockerAsync("restart");
         await server.UntilAsync("pg_isready");
         await Fixture.BackUpAsync();
@@ -44,7 +46,7 @@ public sealed class TieTests(SharedApiServer servers) : LogSite(servers)
             VolumeFixture.Rows(restore).Order(StringComparer.Ordinal)
         );
         var messages = restore.Json["findings"]!.AsArray().Select(finding => $"{finding!["message"]}".Split(": ")[^1]);
-        Assert.Equal(["feed", "later", "-sh öp.public.carts"], messages);
+        Assert.Equal(["feed", "later", "-sh öp.public.carts, -sh öp.public.next"], messages);
         await server.DockerAsync("start");
         await server.UntilAsync("pg_isready");
         Assert.Equal("t|feed", await SqlAsync(server, "SELECT subenabled, subslotname FROM pg_subscription"));
@@ -52,10 +54,9 @@ public sealed class TieTests(SharedApiServer servers) : LogSite(servers)
 
     [Theory]
     [InlineData("", null)]
-    [InlineData("CREATE EXTENSION dblink", "app: extension dblink")]
     [InlineData(
-        "CREATE EXTENSION postgres_fdw; CREATE SERVER main FOREIGN DATA WRAPPER postgres_fdw",
-        "app: foreign server main"
+        "CREATE EXTENSION dblink; CREATE SERVER main FOREIGN DATA WRAPPER dblink_fdw",
+        "app: foreign server main, app: extension dblink"
     )]
     public async Task A_clone_of_PostgreSQL_has_no_subscription_and_is_stopped_by_other_ties(string tie, string? named)
     {
@@ -64,7 +65,7 @@ public sealed class TieTests(SharedApiServer servers) : LogSite(servers)
         await SqlAsync(server, $"{Subscribe} CREATE DATABASE app;\n\\c app\n{tie}");
         await Fixture.BackUpAsync();
 
-        var stop = await CloneAsync(named is null ? 0 : 3);
+        var stop = await CloneAsync("data");
 
         Assert.Equal(named is null ? null : $"PostgreSQL may write to other servers: {named}", stop);
         var folder = Path.GetFileName(Directory.GetDirectories(Fixture.PathOf(""), "data-*").Single());
@@ -84,28 +85,44 @@ public sealed class TieTests(SharedApiServer servers) : LogSite(servers)
     [Fact]
     public async Task A_clone_of_MariaDB_is_stopped_by_a_remote_table_and_a_restore_names_the_tables_in_memory()
     {
-        await AddClaimAsync();
-        await using var server = await StartMariaDbAsync(Fixture);
-        await server.RunAsync(
-            $"{MariaDbClient} shop -e 'CREATE TABLE CONNECTIONS (CONNECT int); CREATE TABLE cache (id int) ENGINE = MEMORY'"
+        Fixture.AddObjects();
+        await using var server = await MySqlServers.CreateAsync(Fixture, "dr-test/mariadb:10.11", "");
+        await server.QueryAsync(
+            0,
+            """
+            CREATE DATABASE shop; USE shop; CREATE TABLE CONNECTIONS (CONNECT int);
+            CREATE TABLE cache (id int) ENGINE = MEMORY PARTITION BY HASH (id) PARTITIONS 2
+            """
         );
         await Fixture.BackUpAsync();
-        Assert.Null(await CloneAsync(0, "-first"));
-        await server.RunAsync(
-            $"""
-            {MariaDbClient} shop -e "INSTALL SONAME 'ha_federatedx'; CREATE USER far; GRANT ALL ON shop.* TO far;
-              CREATE SERVER main FOREIGN DATA WRAPPER mysql OPTIONS (SOCKET '/tmp/socket', HOST 'localhost', USER 'far', DATABASE 'shop');
-              CREATE TABLE remote (answer int) ENGINE = FEDERATED CONNECTION = 'main/note'"
+        Assert.Null(await CloneAsync("db-0", "-first"));
+        await server.QueryAsync(
+            0,
+            """
+            INSTALL SONAME 'ha_federatedx';
+            CREATE TABLE shop.remote (CONNECT int) ENGINE = FEDERATED CONNECTION = 'mysql://root@127.0.0.1:3300/shop/CONNECTIONS'
             """
         );
         await Fixture.BackUpAsync();
 
-        Assert.Equal("MariaDB may write to other servers: shop.remote", await CloneAsync(3));
+        Assert.Equal("MariaDB may write to other servers: shop.remote", await CloneAsync("db-0"));
 
+        var report = await server.RestoreAsync(0);
+        Assert.Contains("server: shop.cache", report, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_plan_has_the_tables_in_memory_that_the_backup_has_seen()
+    {
+        await AddClaimAsync();
+        await using var server = await StartMariaDbAsync(Fixture);
+        await server.RunAsync($"{MariaDbClient} shop -e 'CREATE TABLE cache (id int) ENGINE = MEMORY'");
+        await Fixture.BackUpAsync();
         await server.KillAsync();
+
         var plan = await Fixture.RunAsync(0, "dr-restore plan latest --inventory inventory.yaml --only volumes");
+
         Assert.Contains("in-memory tables of", plan.Out, StringComparison.Ordinal);
-        Assert.Contains("server: shop.cache", (await Fixture.RestoreAsync(0, "data")).Out, StringComparison.Ordinal);
     }
 
     private Task AddClaimAsync()
@@ -115,18 +132,20 @@ public sealed class TieTests(SharedApiServer servers) : LogSite(servers)
     }
 
     /// <returns>The warning that keeps the users of its claim stopped; null if there is none.</returns>
-    private async Task<string?> CloneAsync(int exitCode, string suffix = "-copy")
+    private async Task<string?> CloneAsync(string claim, string suffix = "-copy")
     {
         var space = Fixture.Space;
         var kubeconfig = (await Servers.GetAsync()).Kubeconfig;
 
-        // The folder has an ssh that knows the key of the node.
+        // The folder has an ssh that knows the key of the node. The point has no Secrets, which causes the exit code.
         var report = await Fixture.ShellWithDrAsync(
-            $"PATH=$PWD:$PATH dr-restore restore namespace/{space} --from latest --as {space}{suffix} --kubeconfig {kubeconfig} --yes --json 2>progress && code=0 || code=$?; [ $code = {exitCode} ]"
+            $"PATH=$PWD:$PATH dr-restore restore namespace/{space} --from latest --as {space}{suffix} --kubeconfig {kubeconfig} --yes --json 2>progress && code=0 || code=$?; [ $code = 3 ]"
         );
         return JsonNode.Parse(report)!["findings"]!
             .AsArray()
-            .Where(finding => $"{finding!["code"]} {finding["subject"]}" == $"objects.collision {space}{suffix}/data")
+            .Where(finding =>
+                $"{finding!["code"]} {finding["subject"]}" == $"objects.collision {space}{suffix}/{claim}"
+            )
             .Select(finding => $"{finding!["message"]}")
             .SingleOrDefault();
     }

@@ -33,7 +33,7 @@ internal static class ManualSteps
         (database.First.Fact(MemberFacts.Engine) ?? database.Engine) == MySqlEngine.MariaDb.Name;
 
     public static string SetUpReplicas(PlannedDatabase database) =>
-        $"a replica can lack rows without reporting an error. To set it up again: {(database.IsMariaDb() ? OfMariaDb : OfMySql)}";
+        $"a replica can lack rows without reporting an error. To set it up again, run `dr-service backup`, which keeps what only the replica has. Then, {(database.IsMariaDb() ? OfMariaDb : OfMySql)}";
 
     public static ManualStep NotFollowing(PlannedDatabase database, PlannedServer replica, string reason) =>
         new($"has a replica that may not match its primary: {replica.Claim} {reason}", SetUpReplicas(database));

@@ -31,7 +31,7 @@ cluster_statements() {
 
 database_statements() {
   echo 'SET search_path = pg_catalog'
-  report UnloggedTables "SELECT current_database() || '.' || oid::regclass FROM pg_class WHERE relpersistence = 'u' AND relkind = 'r'"
+  report UnloggedTables "SELECT current_database() || '.' || oid::regclass FROM pg_class WHERE relpersistence = 'u' AND relkind IN ('r', 'S')"
   report RemoteAccess "SELECT current_database() || ': foreign server ' || srvname FROM pg_foreign_server UNION ALL \
     SELECT current_database() || ': extension ' || extname FROM pg_extension WHERE extname = ANY ('{$extensions}')"
 }
