@@ -106,9 +106,10 @@ public sealed class MySqlReplicationTests(SharedApiServer api) : IAsyncLifetime
             .Replace("'PASSWORD'", "''", StringComparison.Ordinal)
             .Replace("all.sql", "/tmp/all.sql", StringComparison.Ordinal)
             .Split('`');
-        await servers.Container.RunAsync($"{commands[1]} -uroot -S /tmp/socket0");
-        await servers.QueryAsync(1, $"DROP DATABASE shop; {commands[3]}");
-        await servers.QueryAsync(1, commands[5]);
+        Assert.Equal("dr-service backup", commands[1]);
+        await servers.Container.RunAsync($"{commands[3]} -uroot -S /tmp/socket0");
+        await servers.QueryAsync(1, $"DROP DATABASE shop; {commands[5]}");
+        await servers.QueryAsync(1, commands[7]);
         await servers.AssertFollowAsync(0, 1);
     }
 
