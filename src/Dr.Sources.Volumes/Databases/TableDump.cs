@@ -7,7 +7,7 @@ namespace Dr.Sources.Volumes.Databases;
 
 /// <summary>The SQL for one table, while its engine writes it.</summary>
 /// <remarks>Its methods throw the result of <paramref name="explain"/> if a command fails.</remarks>
-/// <param name="warn">Takes what loading the output will not bring back. It continues a sentence that begins with the table.</param>
+/// <param name="warn">Takes what loading the output will not restore. It continues a sentence that begins with the table.</param>
 internal sealed class TableDump(
     ConfinedClient client,
     Stream output,

@@ -14,7 +14,7 @@ internal static class SqliteDump
           ELSE quote(@) END
         """;
 
-    // Other tables may refer to a rowid that is no column. Generated columns take no values.
+    // Other tables may refer to a rowid that no column holds. Generated columns take no values.
     private const string Columns = """
         columns(name) AS (
           SELECT '_rowid_' FROM given
