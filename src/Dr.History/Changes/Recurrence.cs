@@ -47,6 +47,10 @@ internal static class Recurrence
     private static bool IsDraining(List<LogEvent> events) =>
         2 * (events[0].RowsLeft + events[0].Rows - events[^1].RowsLeft) > events.Sum(found => found.Rows);
 
+    // The first condition keeps it from comparing all pairs of a busy queue.
     private static bool IsDaily(List<LogEvent> events) =>
-        events.Exists(earlier => events.Exists(later => (later.Time - earlier.Time - s_day).Duration() <= s_tolerance));
+        events[^1].Time - events[0].Time >= s_day - s_tolerance
+        && events.Exists(earlier =>
+            events.Exists(later => (later.Time - earlier.Time - s_day).Duration() <= s_tolerance)
+        );
 }
