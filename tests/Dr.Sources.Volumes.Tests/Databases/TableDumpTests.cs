@@ -84,6 +84,8 @@ public sealed class TableDumpTests(SharedApiServer servers) : IAsyncLifetime
             CREATE TABLE customers (id int PRIMARY KEY); CREATE TABLE orders (customer int REFERENCES customers);
             CREATE FUNCTION newest() RETURNS customers LANGUAGE sql AS 'TABLE customers';
                 CREATE VIEW greeting AS TABLE customers UNION SELECT id FROM newest();
+            CREATE TABLE days (day int PRIMARY KEY) PARTITION BY LIST (day); CREATE TABLE first PARTITION OF days DEFAULT;
+            CREATE TABLE shifts (day int REFERENCES days);
             ALTER DATABASE postgres SET timezone = 'Asia/Tokyo';
             """,
         ]);
@@ -91,6 +93,7 @@ public sealed class TableDumpTests(SharedApiServer servers) : IAsyncLifetime
         await _fixture.BackUpAsync();
         await server.RunAsync($"{Psql} 'DROP TABLE customers CASCADE; INSERT INTO orders VALUES (7)'");
 
+        Assert.Contains("shifts_day_fkey", await GetAsync("first", exitCode: 3), StringComparison.Ordinal);
         var errors = await GetAsync("customers", exitCode: 3);
 
         Assert.Contains("without function public.newest()", errors, StringComparison.Ordinal);

@@ -1,6 +1,6 @@
 namespace Dr.Sources.Volumes.Engines.PostgreSql;
 
-/// <summary>The queries of a <see cref="PostgreSqlDump"/>. Each takes an array of OIDs, and returns statements.</summary>
+/// <summary>The queries of a <see cref="PostgreSqlDump"/>. Each takes an array of OIDs.</summary>
 internal static class DumpStatements
 {
     /// <summary>
@@ -13,6 +13,13 @@ internal static class DumpStatements
           format('ALTER TABLE %s ATTACH PARTITION %s %s;', inhparent::regclass, oid::regclass, pg_get_expr(relpartbound, oid))
         FROM pg_class JOIN pg_inherits ON inhrelid = oid
         WHERE relispartition AND oid = ANY (CAST($1 AS oid[])) AND inhparent <> ALL (CAST($1 AS oid[]))
+        """;
+
+    /// <summary>The descriptions of the foreign keys to a parent that is not dumped. Dropping one partition removes such a key whole.</summary>
+    public const string KeysToParents = """
+        SELECT DISTINCT pg_describe_object(tableoid, oid, 0)
+        FROM pg_constraint, unnest(CAST($1 AS oid[])) AS member, pg_partition_ancestors(member) AS parent
+        WHERE contype = 'f' AND conparentid = 0 AND confrelid = parent AND confrelid <> ALL (CAST($1 AS oid[]))
         """;
 
     /// <summary>They are printed as a <see cref="TableDependent"/> instead.</summary>

@@ -63,9 +63,19 @@ internal sealed class PostgreSqlDump(TableDump dump, CheckSession session, strin
     private async Task<List<string[]>> DetachAsync(string ids)
     {
         var rows = await QueryAsync(DumpStatements.Partitions, ids);
+        if (rows.Count == 0)
+        {
+            return rows;
+        }
+
+        foreach (var key in await QueryAsync(DumpStatements.KeysToParents, ids))
+        {
+            WarnOfMissing(key[0]);
+        }
+
         try
         {
-            await session.QueryAsync(string.Join(';', rows.Select(row => row[0]).Append("SELECT")), dump.Cancellation);
+            await session.QueryAsync(string.Join(';', rows.Select(row => row[0])), dump.Cancellation);
             return rows;
         }
         catch (PostgresException error) when (CheckSession.IsOfStatement(error))
@@ -79,8 +89,7 @@ internal sealed class PostgreSqlDump(TableDump dump, CheckSession session, strin
     {
         if (dependent.IsMissing.Length == 0)
         {
-            var description = CheckSession.Readable(dependent.Description);
-            dump.Warn($"is printed without {description}, which DROP TABLE … CASCADE also removes");
+            WarnOfMissing(dependent.Description);
             return;
         }
 
@@ -92,6 +101,9 @@ internal sealed class PostgreSqlDump(TableDump dump, CheckSession session, strin
                     : WriteRelationsAsync([CheckSession.Readable(dependent.View)], $"{{{dependent.Id}}}")
         );
     }
+
+    private void WarnOfMissing(string description) =>
+        dump.Warn($"is printed without {CheckSession.Readable(description)}, which DROP TABLE … CASCADE also removes");
 
     private async Task WriteRelationsAsync(IEnumerable<string> names, string ids)
     {
