@@ -63,7 +63,11 @@ public sealed class GiteaRollbackTests : IAsyncDisposable
         );
         await RunAsync(0, $"dr-restore rollback namespace/gitea --dry-run {Options}");
         await _site.KubectlAsync("-n", "gitea", "delete", "configmap", "notes");
-        (await RunAsync(2, $"dr-restore rollback namespace/gitea {Options}")).AssertError(2, "notes");
+        foreach (var command in (string[])["rollback namespace/gitea", "restore namespace/gitea --overwrite"])
+        {
+            (await RunAsync(2, $"dr-restore {command} {Options}")).AssertError(2, "notes", "DROP TABLE");
+        }
+
         await RunAsync(0, $"dr-restore rollback pvc/gitea/postgres {Options}");
 
         Assert.Empty(issues.Keys.Except(await Gitea.ListIssuesAsync()));

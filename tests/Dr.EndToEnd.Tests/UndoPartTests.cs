@@ -54,6 +54,24 @@ public sealed class UndoPartTests : RollbackCluster
     }
 
     [Fact]
+    public async Task A_restore_from_the_export_names_the_claim_that_its_StatefulSet_has_lost()
+    {
+        await ApplyAsync(Disk("data"), Workload("StatefulSet", "db", "old", WithClaim));
+        await AssertImagesAsync("old");
+        await using var export = ObjectStage.Create(Server);
+        export.Stage.Environment["KUBECONFIG"] = Server.Kubeconfig;
+        (await export.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
+        await KubectlAsync("-n shop scale sts/db --replicas=0");
+        await KubectlAsync("-n shop wait pvc/data-db-0 --for=delete");
+
+        var restore = await export
+            .Stage.Restore("restore sts/db -n shop --from latest --overwrite --yes".Split(' '))
+            .RunAsync(Cancellation);
+
+        Assert.Contains("add pvc/shop/data-db-0", restore.AssertExitCode(3).Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_workload_of_a_clone_is_not_started_on_files_that_the_run_has_not_checked()
     {
         await ApplyAsync(Workload("StatefulSet", "db", "old", WithClaim));

@@ -37,6 +37,7 @@ public sealed class LogHistoryTests(SharedApiServer servers) : LogSite(servers)
         INSERT INTO "odd name" VALUES (8); DROP TABLE "odd name";
         DROP DATABASE shop;
         BEGIN; SAVEPOINT inside; ALTER TABLE batches DROP "E-mail"; COMMIT;
+        SELECT pg_sleep(0.02);
         SELECT 'DELETE FROM batches WHERE id <= ' || generate_series(10, 300, 10) \gexec
         """;
 

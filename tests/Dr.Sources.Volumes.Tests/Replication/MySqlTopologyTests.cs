@@ -69,14 +69,25 @@ public sealed class MySqlTopologyTests
         Assert.Equal(expected, FindProblem(Server("a-0", status), Server("a-1", status)));
     }
 
-    private static string? FindProblem(params ReplicationState[] servers)
+    [Theory]
+    [InlineData("", null)]
+    [InlineData("3e11fa47", "may join the replication group of its original")]
+    public void A_clone_of_a_replication_group_stays_stopped(string group, string? expected) =>
+        Assert.Equal(
+            expected,
+            ManualSteps.BeforeCloneStarts(PlanOf(Server("a-0", $"group_replication_group_name {group}")))?.Problem
+        );
+
+    private static string? FindProblem(params ReplicationState[] servers) =>
+        ReplicationHealth.FindProblem(new(PlanOf(servers), [], null, false), servers);
+
+    private static PlannedDatabase PlanOf(params ReplicationState[] servers)
     {
         var stored = new SnapshotDatabase("MariaDB", "", Consistency.Database)
         {
             Member = Topologies(servers)[0].ToMember([]),
         };
-        var plan = new PlannedDatabase([new(servers[0].Claim, servers[0].Claim, stored)]);
-        return ReplicationHealth.FindProblem(new(plan, [], null, false), servers);
+        return new([new(servers[0].Claim, servers[0].Claim, stored)]);
     }
 
     private static List<Topology> Topologies(params ReplicationState[] servers) =>

@@ -83,6 +83,17 @@ public sealed class TieTests(SharedApiServer servers) : LogSite(servers)
     }
 
     [Fact]
+    public async Task A_clone_is_stopped_if_a_hook_has_made_its_backup()
+    {
+        await AddClaimAsync();
+        await using var server = await StartPostgresAsync(Fixture, ["data"]);
+        Fixture.Configure("hooks: [{claim: data, before: ['true']}]");
+        await Fixture.BackUpAsync();
+
+        Assert.Contains("could not look for its subscriptions", await CloneAsync("data"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_clone_of_MariaDB_is_stopped_by_a_remote_table_and_a_restore_names_the_tables_in_memory()
     {
         Fixture.AddObjects();
@@ -131,7 +142,7 @@ public sealed class TieTests(SharedApiServer servers) : LogSite(servers)
         return AddClaimAsync("data");
     }
 
-    /// <returns>The warning that keeps the users of its claim stopped; null if there is none.</returns>
+    /// <returns>The last warning that keeps the users of its claim stopped; null if there is none.</returns>
     private async Task<string?> CloneAsync(string claim, string suffix = "-copy")
     {
         var space = Fixture.Space;
@@ -147,6 +158,6 @@ public sealed class TieTests(SharedApiServer servers) : LogSite(servers)
                 $"{finding!["code"]} {finding["subject"]}" == $"objects.collision {space}{suffix}/{claim}"
             )
             .Select(finding => $"{finding!["message"]}")
-            .SingleOrDefault();
+            .LastOrDefault();
     }
 }

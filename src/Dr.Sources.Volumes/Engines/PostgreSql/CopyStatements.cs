@@ -15,14 +15,9 @@ internal static class CopyStatements
 
     // Each unlogged table has a file with this suffix.
     public const string Traits = $"""
-        SELECT '{nameof(DatabaseTrait.Subscriptions)}' FROM pg_subscription
-        UNION SELECT '{nameof(
-            DatabaseTrait.LogicalSlots
-        )}' FROM pg_replication_slots WHERE slot_type = 'logical' AND NOT temporary
-        UNION SELECT '{nameof(
-            DatabaseTrait.UnloggedTables
-        )}' FROM pg_database, pg_ls_dir('base/' || oid, true, false) AS file
-          WHERE file ~ '_init$'
+        SELECT '{Subscriptions}' FROM pg_subscription
+        UNION SELECT '{LogicalSlots}' FROM pg_replication_slots WHERE slot_type = 'logical' AND NOT temporary
+        UNION SELECT '{UnloggedTables}' FROM pg_database, pg_ls_dir('base/' || oid, true, false) AS file WHERE file ~ '_init$'
         ORDER BY 1
         """;
 
@@ -34,4 +29,8 @@ internal static class CopyStatements
           AND restart_lsn IS NOT NULL
           AND to_jsonb(pg_replication_slots) ->> 'wal_status' IS DISTINCT FROM 'lost'
         """;
+
+    private const string Subscriptions = nameof(DatabaseTrait.Subscriptions);
+    private const string LogicalSlots = nameof(DatabaseTrait.LogicalSlots);
+    private const string UnloggedTables = nameof(DatabaseTrait.UnloggedTables);
 }
