@@ -40,7 +40,9 @@ public sealed class LogServerTests(SharedApiServer servers) : LogSite(servers)
         );
         await server.DockerAsync("stop --time=15");
         Assert.Contains("database system is shut down", await server.LogAsync(), StringComparison.Ordinal);
-        await Fixture.ShellAsync("rm -r data/pg");
+
+        // The node needs a tenth of a second to notice the end.
+        await Fixture.ShellAsync("sleep 1; rm -r data/pg");
         await SignalServiceAsync("CONT");
         await UntilAsync("its end is stored", () => End is { IsStopped: true });
 
