@@ -87,8 +87,11 @@ public sealed class TieTests(SharedApiServer servers) : LogSite(servers)
     {
         await AddClaimAsync();
         await using var server = await StartPostgresAsync(Fixture, ["data"]);
+        await Fixture.UseAsync("data");
+        await server.JoinAsync();
         Fixture.Configure("hooks: [{claim: data, before: ['true']}]");
         await Fixture.BackUpAsync();
+        Assert.Contains("data hook", await ConsistencyAsync(Fixture));
 
         Assert.Contains("could not look for its subscriptions", await CloneAsync("data"), StringComparison.Ordinal);
     }
