@@ -188,6 +188,18 @@ public sealed class TableDumpTests(SharedApiServer servers) : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task SQLite_names_a_line_end_that_its_shell_would_change()
+    {
+        await _fixture.ShellAsync(
+            """sqlite3 data/app.db $'CREATE TABLE lines (a DEFAULT "x", -- "\r\n b DEFAULT "y"); CREATE TABLE texts (a DEFAULT "\r\n")'"""
+        );
+        await _fixture.BackUpAsync();
+
+        await GetAsync("lines");
+        Assert.Contains("CRLF", await GetAsync("texts", exitCode: 3), StringComparison.Ordinal);
+    }
+
     public ValueTask DisposeAsync()
     {
         _fixture.Dispose();
@@ -207,7 +219,11 @@ public sealed class TableDumpTests(SharedApiServer servers) : IAsyncLifetime
             CREATE VIEW "view{index} '" AS SELECT t.* FROM {table.Quoted} t JOIN "child{index} ä" ON parent = id;
             GRANT SELECT ON "view{index} '" TO PUBLIC;
             CREATE MATERIALIZED VIEW total{index} AS SELECT count(*) FROM "view{index} '";
+            COMMENT ON CONSTRAINT "child{index} ä_parent_fkey" ON "child{index} ä" IS 'it''s 100 % ä';
             CREATE STATISTICS statistics{index} ON id, {table.Columns[0]} FROM {table.Quoted};
+            CREATE ROLE "owner {index}"; ALTER STATISTICS statistics{index} OWNER TO "owner {index}";
+            ALTER STATISTICS statistics{index} SET STATISTICS {index
+                - 1}; COMMENT ON STATISTICS statistics{index} IS 'it''s';
             """;
 
     private void Write(IEnumerable<string> statements) =>

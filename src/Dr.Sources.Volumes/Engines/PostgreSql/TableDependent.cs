@@ -48,7 +48,7 @@ internal sealed record TableDependent(string Id, string Description, string View
     private const string AddKey = """
         format('DO %L;', format(
           'BEGIN EXECUTE %1$L; EXCEPTION WHEN foreign_key_violation THEN %2$s RAISE WARNING USING MESSAGE = %3$L; END',
-          adding, CASE WHEN relkind <> 'p' THEN format('EXECUTE %L;', adding || ' NOT VALID') END,
+          concat(adding, commenting), CASE WHEN relkind <> 'p' THEN format('EXECUTE %L;', concat(adding, ' NOT VALID', commenting)) END,
           format('rows of %s violate %I, so it is %s', k.conrelid::regclass, k.conname,
             CASE WHEN relkind <> 'p' THEN 'NOT VALID' ELSE 'NOT ADDED; correct them, and run: ' || adding END)))
         """;
@@ -58,17 +58,27 @@ internal sealed record TableDependent(string Id, string Description, string View
           s.stxname, s.stxnamespace::regnamespace)
         """;
 
+    // The column stxstattarget came with PostgreSQL 13.
+    private const string AddStatistics = """
+        (SELECT concat(pg_get_statisticsobjdef(s.oid), '; ALTER STATISTICS ', name, ' OWNER TO ', s.stxowner::regrole,
+            '; ALTER STATISTICS ' || name || ' SET STATISTICS ' || nullif(to_jsonb(s) ->> 'stxstattarget', '-1'),
+            '; COMMENT ON STATISTICS ' || name || ' IS ' || quote_literal(obj_description(s.oid, 'pg_statistic_ext')), ';')
+          FROM concat(s.stxnamespace::regnamespace, '.', quote_ident(s.stxname)) AS name)
+        """;
+
     private const string Query = $"""
         {Lost}
         SELECT id, pg_describe_object(class, id, part), v.oid::regclass::text,
           CASE WHEN v.oid IS NOT NULL THEN {MissingView} WHEN k.oid IS NOT NULL THEN {MissingKey} WHEN s.oid IS NOT NULL THEN {MissingStatistics} END,
-          CASE WHEN k.oid IS NOT NULL THEN (SELECT {AddKey} FROM pg_class WHERE oid = k.conrelid) ELSE pg_get_statisticsobjdef(s.oid) || ';' END
+          CASE WHEN k.oid IS NOT NULL THEN (SELECT {AddKey} FROM pg_class WHERE oid = k.conrelid) WHEN s.oid IS NOT NULL THEN {AddStatistics} END
         FROM separate
           LEFT JOIN pg_class v ON class = 'pg_class'::regclass AND v.oid = id AND part = 0 AND v.relkind IN ('v', 'm')
           LEFT JOIN pg_constraint k ON class = 'pg_constraint'::regclass AND k.oid = id AND k.contype = 'f'
           LEFT JOIN pg_statistic_ext s ON class = 'pg_statistic_ext'::regclass AND s.oid = id,
           LATERAL (SELECT 'ALTER TABLE ' || k.conrelid::regclass || ' ADD CONSTRAINT ' || quote_ident(k.conname) || ' '
-            || pg_get_constraintdef(k.oid) AS adding) AS key
+            || pg_get_constraintdef(k.oid) AS adding,
+            '; COMMENT ON CONSTRAINT ' || quote_ident(k.conname) || ' ON ' || k.conrelid::regclass || ' IS '
+            || quote_literal(obj_description(k.oid, 'pg_constraint')) AS commenting) AS key
         ORDER BY depth, id
         """;
 

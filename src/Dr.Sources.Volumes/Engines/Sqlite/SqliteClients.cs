@@ -38,8 +38,10 @@ internal sealed class SqliteClients : IEngineClient
         var tables =
             from table in names
             where !table.Value.StartsWith("sqlite_", StringComparison.Ordinal)
-            let commands = SqliteDump.CommandsFor(table.Key, encoding, hasCounters)
-            select new ServedTable([table.Value], dump => dump.RunAsync([.. shell, "-bail", .. commands]));
+            select new ServedTable(
+                [table.Value],
+                dump => SqliteDump.WriteAsync(dump, shell, table.Key, encoding, hasCounters)
+            );
         await use(new(client, shell, [.. tables]));
         return EngineVerdict.Passed;
     }

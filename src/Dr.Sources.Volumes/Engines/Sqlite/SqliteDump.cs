@@ -1,10 +1,14 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Dr.Sources.Volumes.Databases;
+
 namespace Dr.Sources.Volumes.Engines.Sqlite;
 
 /// <summary>
-/// The commands of sqlite3 that print one table as SQL. Its own <c>.dump</c> cuts a text at a NUL byte, skips damaged rows, and leaves out
-/// the counter of <c>AUTOINCREMENT</c>. Pure.
+/// Prints one table as SQL with sqlite3. Its own <c>.dump</c> cuts a text at a NUL byte, skips damaged rows, and leaves out the counter
+/// of <c>AUTOINCREMENT</c>.
 /// </summary>
-internal static class SqliteDump
+internal static partial class SqliteDump
 {
     // The shell drops or escapes control characters. A blob has the text in the encoding of the database.
     private const string Literal = """
@@ -47,10 +51,20 @@ internal static class SqliteDump
 
     /// <param name="name">In hex, and in the encoding of the database.</param>
     /// <param name="hasCounters">Whether the database has the table <c>sqlite_sequence</c>.</param>
-    public static string[] CommandsFor(string name, string encoding, bool hasCounters)
+    public static async Task WriteAsync(TableDump dump, string[] shell, string name, string encoding, bool hasCounters)
     {
         var given = $"WITH given(name) AS (SELECT CAST(X'{name}' AS TEXT))";
-        return
+        var definitions = Encoding.Latin1.GetString(await dump.ReadAsync([.. shell, $"{given} {Definitions}"]));
+        if (
+            Token()
+                .Matches(definitions)
+                .Any(token => token.Groups["quoted"].Value.Contains("\r\n", StringComparison.Ordinal))
+        )
+        {
+            dump.Warn("has CRLF in a quoted text of its definition, which sqlite3 loads as LF");
+        }
+
+        string[] commands =
         [
             ".separator ,",
             ".output rows.sql",
@@ -63,5 +77,9 @@ internal static class SqliteDump
             $"{given} {Definitions} AND type <> 'table' ORDER BY sqlite_master.rowid",
             "SELECT 'COMMIT;'",
         ];
+        await dump.RunAsync([.. shell, "-bail", .. commands]);
     }
+
+    [GeneratedRegex("""--[^\n]*|/\*.*?\*/|(?<quoted>'[^']*'|"[^"]*"|`[^`]*`|\[[^]]*])""", RegexOptions.Singleline)]
+    private static partial Regex Token();
 }
