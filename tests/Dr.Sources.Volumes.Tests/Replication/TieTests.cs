@@ -153,7 +153,7 @@ public sealed class TieTests(SharedApiServer servers) : LogSite(servers)
 
         // The folder has an ssh that knows the key of the node. The point has no Secrets, which causes the exit code.
         var report = await Fixture.ShellWithDrAsync(
-            $"PATH=$PWD:$PATH dr-restore restore namespace/{space} --from latest --as {space}{suffix} --kubeconfig {kubeconfig} --yes --json 2>progress && code=0 || code=$?; [ $code = 3 ]"
+            $"PATH=$PWD:$PATH dr-restore restore namespace/{space} --from latest --as {space}{suffix} --kubeconfig {kubeconfig} --wait 0 --yes --json 2>progress && code=0 || code=$?; [ $code = 3 ]"
         );
         return JsonNode.Parse(report)!["findings"]!
             .AsArray()
