@@ -22,13 +22,13 @@ public sealed class ReleasedRollbackTests : IAsyncDisposable
     {
         await RebuildAsync();
 
-        await RunAsync($"dr-restore resume {Killed}");
+        await RollBackAsync($"dr-restore resume {Killed}");
         await AssertStateAsync("point", rows: "point");
 
-        await RunAsync($"dr-restore rollback namespace/bank --from {Killed} --kubeconfig admin.conf --yes");
+        await RollBackAsync($"dr-restore rollback namespace/bank --from {Killed} --kubeconfig admin.conf --yes");
         await AssertStateAsync("later", rows: "capture later point");
 
-        await RunAsync($"dr-restore rollback namespace/bank --from {Finished} --kubeconfig admin.conf --yes");
+        await RollBackAsync($"dr-restore rollback namespace/bank --from {Finished} --kubeconfig admin.conf --yes");
         await AssertStateAsync("upgrade", rows: "upgrade");
     }
 
@@ -41,19 +41,35 @@ public sealed class ReleasedRollbackTests : IAsyncDisposable
         const string Copy = """cp -rT "$0" "$1" && chmod -R go= "$1/keys" """;
         await _site.LabAsync("exec", "sh", "-c", Copy, Release.Site(Release.Fifth), _site.Folder);
 
-        await RunAsync($"dr-restore inventory latest --control-planes {KubeadmSite.Addresses(1)}");
-        await RunAsync("dr-restore run latest --inventory inventory.yaml --yes");
+        (await RunAsync($"dr-restore inventory latest --control-planes {KubeadmSite.Addresses(1)}")).AssertExitCode(0);
+        (await RunAsync("dr-restore run latest --inventory inventory.yaml --yes")).AssertExitCode(0);
         await _site.LabAsync("exec", "tar", "-xf", _site.File("node.tar"), "-C", $"{_site.DiskOf(1)}/var/lib/dr");
         await _site.FetchKubeconfigAsync();
     }
 
+    /// <summary>Each machine builds the lab's image itself, so its digest may differ from the one that the release has stored.</summary>
+    private async Task RollBackAsync(string line)
+    {
+        const string Image = "image lab.invalid/postgres:1";
+        var result = await RunAsync($"{line} --json");
+        if (result.ExitCode == 0)
+        {
+            return;
+        }
+
+        var report = result.AssertExitCode(3).Json;
+        var row = Assert.Single(report["rows"]!.AsArray(), row => $"{row!["state"]}" != "reached");
+        var warning = Assert.Single(report["findings"]!.AsArray(), finding => $"{finding!["severity"]}" != "notice");
+        Assert.Equal((Image, Image), ($"{row!["name"]}", $"{warning!["subject"]}"));
+    }
+
     /// <summary>The plans of the release name files below /mnt. Only this command sees the mount.</summary>
-    private async Task RunAsync(string line)
+    private Task<ProgramResult> RunAsync(string line)
     {
         const string InMount = """mount --bind . /mnt && cd /mnt && exec "$@" """;
         var call = _site.Call(line);
         call = call with { Prefix = [.. call.Prefix, "sh", "-c", InMount, "sh"] };
-        (await call.RunAsync(TestContext.Current.CancellationToken)).AssertExitCode(0);
+        return call.RunAsync(TestContext.Current.CancellationToken);
     }
 
     private async Task AssertStateAsync(string state, string rows)
