@@ -222,8 +222,8 @@ public sealed class TableDumpTests(SharedApiServer servers) : IAsyncLifetime
             COMMENT ON CONSTRAINT "child{index} ä_parent_fkey" ON "child{index} ä" IS 'it''s 100 % ä';
             CREATE STATISTICS statistics{index} ON id, {table.Columns[0]} FROM {table.Quoted};
             CREATE ROLE "owner {index}"; ALTER STATISTICS statistics{index} OWNER TO "owner {index}";
-            ALTER STATISTICS statistics{index} SET STATISTICS {index
-                - 1}; COMMENT ON STATISTICS statistics{index} IS 'it''s';
+            ALTER STATISTICS statistics{index} SET STATISTICS {index - 1};
+            COMMENT ON STATISTICS statistics{index} IS 'it''s';
             """;
 
     private void Write(IEnumerable<string> statements) =>

@@ -145,7 +145,7 @@ public sealed class TieTests(SharedApiServer servers) : LogSite(servers)
         return AddClaimAsync("data");
     }
 
-    /// <returns>The last warning that keeps the users of its claim stopped; null if there is none.</returns>
+    /// <returns>The warnings that keep the users of its claim stopped; null if there are none.</returns>
     private async Task<string?> CloneAsync(string claim, string suffix = "-copy")
     {
         var space = Fixture.Space;
@@ -155,12 +155,13 @@ public sealed class TieTests(SharedApiServer servers) : LogSite(servers)
         var report = await Fixture.ShellWithDrAsync(
             $"PATH=$PWD:$PATH dr-restore restore namespace/{space} --from latest --as {space}{suffix} --kubeconfig {kubeconfig} --wait 0 --yes --json 2>progress && code=0 || code=$?; [ $code = 3 ]"
         );
-        return JsonNode.Parse(report)!["findings"]!
+        var warnings = JsonNode.Parse(report)!["findings"]!
             .AsArray()
             .Where(finding =>
                 $"{finding!["code"]} {finding["subject"]}" == $"objects.collision {space}{suffix}/{claim}"
             )
             .Select(finding => $"{finding!["message"]}")
-            .LastOrDefault();
+            .ToList();
+        return warnings.Count == 0 ? null : string.Join("; ", warnings);
     }
 }
