@@ -128,6 +128,7 @@ prepare_tools() {
     eng/mysql.sh 8.4.2
     eng/postgresql.sh
     eng/nosql.sh
+    eng/released.sh >/dev/null
   fi
 }
 

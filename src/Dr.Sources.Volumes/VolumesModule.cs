@@ -28,7 +28,7 @@ using Dr.Stores;
 namespace Dr.Sources.Volumes;
 
 /// <summary>The files on PersistentVolumes, copied by stock restic into one repository for each namespace.</summary>
-public sealed class VolumesModule(VolumeTools tools) : ISourceModule
+public sealed class VolumesModule(VolumeTools tools) : IApplicationData
 {
     private readonly RepositoryObjects _objects = new();
 
@@ -111,30 +111,17 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
 
     public IDatabaseLogs DatabaseLogs => new VolumeLogs(tools, Engines);
 
-    public Task<IReadOnlyList<Finding>> CheckSharedAsync(
+    public Task<IReadOnlyList<Finding>> CheckDataAsync(
         RestoreSource.FromPoint source,
+        IReadOnlySet<string> applications,
         CancellationToken cancellationToken
-    ) => ResticCheck.RunAllAsync(tools, source, cancellationToken);
+    ) => ResticCheck.RunAllAsync(tools, source, applications, cancellationToken);
 
-    public bool HasCaptures => true;
-
-    public async Task<DateTimeOffset?> FindLastCaptureAsync(
-        IObjectReader store,
-        StoreLayout layout,
-        CancellationToken cancellationToken
-    ) =>
-        (await new CaptureLog(store, layout, []).ListAsync(null, cancellationToken)).Max(same =>
-            (DateTimeOffset?)same.First().CompletedAt
-        );
-
-    public IApplicationCatalog ApplicationsIn(
+    public IApplicationTimelines TimelinesIn(
         IObjectReader store,
         StoreLayout layout,
         IReadOnlyList<TrustedKey> trusted
-    ) => new ApplicationCatalog(Engines, store, layout, trusted);
-
-    public Task<AddedCaptures> AddCapturesAsync(CaptureQuery query, CancellationToken cancellationToken) =>
-        new LaterCaptures(query).AddAsync(cancellationToken);
+    ) => new StoredTimelines(Engines, store, layout, trusted);
 
     /// <remarks>It restores the files of the claims that the same plan restores.</remarks>
     public Inventory Target(ItemRequest request, Inventory inventory)
@@ -238,12 +225,13 @@ public sealed class VolumesModule(VolumeTools tools) : ISourceModule
     public IEnumerable<ProofRow> DatabasesIn(Manifest manifest) =>
         StoredDatabase.RowsOf(VolumesFacts.Of(manifest), Engines);
 
-    public async Task<ProvenItems?> ProveDatabasesAsync(
+    public Task<ProvenItems> ProveDatabasesAsync(
         ProofContext context,
         RestoreSource.FromPoint source,
+        IReadOnlySet<string> failed,
         IProgress<RunEvent> progress,
         CancellationToken cancellationToken
-    ) => await new DatabaseProof(tools, Engines, context, source, progress).RunAsync(cancellationToken);
+    ) => new DatabaseProof(tools, Engines, context, source, progress).RunAsync(failed, cancellationToken);
 
     public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) =>
         new VolumeBrowser(tools, source, scratch);

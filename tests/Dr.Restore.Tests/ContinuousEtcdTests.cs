@@ -166,11 +166,23 @@ public sealed class ContinuousEtcdTests
             new SegmentReader(points.Store, points.Layout, [points.SigningKey.Public]),
             (_, manifest) => new EtcdModule().Changes.PositionOf(manifest)
         );
-        var young = await retention.PlanAsync(points.Catalog, second.StartedAt, Cancellation);
+        var listing = await points.Catalog.ListAsync(Cancellation);
+        var young = await retention.PlanAsync(listing, ApplicationNeeds.None, [], second.StartedAt, Cancellation);
         Assert.Equal([(first.Id, 1L), (second.Id, 1L)], young.Select(chain => (chain.Base!.Value, chain.FirstKept)));
+        var late = second.StartedAt.AddHours(1);
+        // An application, or the last state of a replaced cluster, keeps an expired chain.
+        var needed = await retention.PlanAsync(listing, new([], [("etcd", first.Id)]), [], late, Cancellation);
+        var replaced = await retention.PlanAsync(
+            listing,
+            ApplicationNeeds.None,
+            [new("uid", first.Id)],
+            late,
+            Cancellation
+        );
+        Assert.Equal([young[0].FirstKept, young[0].FirstKept], [needed[0].FirstKept, replaced[0].FirstKept]);
         await retention.RemoveAsync(
             points.Store,
-            await retention.PlanAsync(points.Catalog, second.StartedAt.AddHours(1), Cancellation),
+            await retention.PlanAsync(listing, ApplicationNeeds.None, [], late, Cancellation),
             second.StartedAt,
             Cancellation
         );

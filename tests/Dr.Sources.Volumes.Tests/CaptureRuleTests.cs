@@ -1,7 +1,7 @@
 using Dr.Retention;
 using Dr.Service.Backups;
 using Dr.Sources.Volumes.Format;
-using Dr.Sources.Volumes.Retention;
+using Dr.Sources.Volumes.Timelines;
 
 namespace Dr.Sources.Volumes.Tests;
 

@@ -22,6 +22,7 @@ public sealed class ConfiguredPoints : IDisposable
     private readonly ConfiguredKeys _keys;
     private readonly string _state;
     private readonly SharedVerification _shared;
+    private CatalogListing? _listing;
 
     public ConfiguredPoints(DrConfiguration configuration, ClusterOptions cluster, ProgramEnvironment environment)
     {
@@ -54,7 +55,12 @@ public sealed class ConfiguredPoints : IDisposable
 
     public SegmentReader Segments => new(Reader, Layout, Trusted);
 
-    public Task<CatalogListing> ListAsync(CancellationToken cancellationToken) => Catalog.ListAsync(cancellationToken);
+    public async Task<CatalogListing> ListAsync(CancellationToken cancellationToken) =>
+        _listing = await Catalog.ListAsync(cancellationToken);
+
+    /// <summary>The last listing, from which a point was just chosen; or else a new one.</summary>
+    public async Task<CatalogListing> ListOnceAsync(CancellationToken cancellationToken) =>
+        _listing ?? await ListAsync(cancellationToken);
 
     /// <summary>Of all points that have a manifest, without reading any.</summary>
     public async Task<IReadOnlyList<RecoveryPointId>> ListIdsAsync(CancellationToken cancellationToken) =>
@@ -68,7 +74,7 @@ public sealed class ConfiguredPoints : IDisposable
 
     /// <summary>The point with its state and proofs.</summary>
     public async Task<CatalogEntry> SelectAsync(string text, CancellationToken cancellationToken) =>
-        PointSelector.Select(text, await Catalog.ListAsync(cancellationToken));
+        PointSelector.Select(text, await ListAsync(cancellationToken));
 
     /// <summary>Only the point. An id is opened directly, without listing all points.</summary>
     public async Task<RecoveryPoint> OpenAsync(string text, CancellationToken cancellationToken) =>
@@ -84,7 +90,7 @@ public sealed class ConfiguredPoints : IDisposable
     ) =>
         RecoveryPointId.TryParse(text, out var id)
             ? new ChosenPoint(await OpenAsync(id, cancellationToken))
-            : ChosenPoint.Select(text, await Catalog.ListAsync(cancellationToken), needed);
+            : ChosenPoint.Select(text, await ListAsync(cancellationToken), needed);
 
     public IReadOnlyList<Identity> ReadIdentities() => _keys.ReadIdentities();
 

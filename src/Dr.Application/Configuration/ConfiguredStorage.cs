@@ -54,7 +54,7 @@ public static class ConfiguredStorage
     )
     {
         var storage = Of(store, layout, configuration, environment) with { ListPrimaryAsync = ListPrimaryAsync };
-        return [.. SourceModules.Of(environment).Select(module => module.SharedData(storage)).OfType<ISharedData>()];
+        return [.. SourceModules.Of(environment).OfType<IApplicationData>().Select(data => data.SharedData(storage))];
 
         async Task<IReadOnlyList<SharedObject>> ListPrimaryAsync(
             ISharedObjects shared,

@@ -17,6 +17,7 @@ internal static class RetentionBinding
         var weekly = OptionalCount(section, "weekly");
         var monthly = OptionalCount(section, "monthly");
         var yearly = OptionalCount(section, "yearly");
+        var deleted = OptionalCount(section, "deleted");
         var unattended = section.Optional<bool?>("unattended", text => YamlValues.Boolean(text), null);
         var timeZone = section.Optional<TimeZoneInfo?>("timeZone", YamlValues.TimeZone, null);
         return policy => new RetentionPolicy
@@ -27,6 +28,7 @@ internal static class RetentionBinding
             Weekly = weekly ?? policy.Weekly,
             Monthly = monthly ?? policy.Monthly,
             Yearly = yearly ?? policy.Yearly,
+            Deleted = deleted ?? policy.Deleted,
             Unattended = unattended ?? policy.Unattended,
             TimeZone = timeZone ?? policy.TimeZone,
         };

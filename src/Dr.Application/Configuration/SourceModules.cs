@@ -34,7 +34,7 @@ public static class SourceModules
         environment.Overrides.OfType<ISourceModule>().ToList() is [_, ..] modules ? modules : BuiltIn;
 
     public static IReadOnlyList<ISharedObjects> SharedObjects(ProgramEnvironment environment) =>
-        [.. Of(environment).Select(module => module.SharedObjects).OfType<ISharedObjects>()];
+        [.. Of(environment).OfType<IApplicationData>().Select(data => data.SharedObjects)];
 
     public static PartCatalog PartsOf(ProgramEnvironment environment) => new(Of(environment));
 

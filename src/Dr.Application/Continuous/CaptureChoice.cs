@@ -7,9 +7,23 @@ using Dr.Segments;
 
 namespace Dr.Application.Continuous;
 
-/// <summary>Adds to a point what its sources have captured since, so that the user names only a point or a moment.</summary>
+/// <summary>Asks the timelines which backup each application gets, so that the user names only a point or a moment.</summary>
 public sealed class CaptureChoice(ConfiguredPoints points, IReadOnlyList<ISourceModule> modules)
 {
+    private readonly IApplicationData? _data = modules.ApplicationData();
+
+    private IApplicationTimelines Timelines => _data!.TimelinesIn(points.Reader, points.Layout, points.Trusted);
+
+    /// <summary>Whether these parts include the data of applications.</summary>
+    public bool IsNeededBy(IReadOnlyList<string> needed) => _data is not null && needed.Contains(_data.Name);
+
+    /// <summary>Whether a time names a backup of an application that these parts include.</summary>
+    public async Task<bool> NamesBackupAsync(
+        DateTimeOffset? time,
+        IReadOnlyList<string> needed,
+        CancellationToken cancellationToken
+    ) => time is not null && IsNeededBy(needed) && await Timelines.HasBackupAtAsync(time.Value, cancellationToken);
+
     /// <summary>For a request without a moment: adds the captures that were still running, and notes the newer ones.</summary>
     /// <param name="text">The point as the user wrote it. <c>latest-proven</c> gets only what was proven.</param>
     public async Task<RestoreSource.FromPoint> CompleteAsync(
@@ -19,27 +33,25 @@ public sealed class CaptureChoice(ConfiguredPoints points, IReadOnlyList<ISource
         CancellationToken cancellationToken
     )
     {
-        var scope = text == PointSelector.LatestProven ? CaptureScope.None : CaptureScope.Pending;
-        foreach (var module in ModulesOf(source, needed))
+        if (!Applies(source, needed))
         {
-            var added = await module.AddCapturesAsync(new(source, points.Trusted, scope), cancellationToken);
-            source = added.Manifest is null ? source : source.With(added.Manifest);
-            if (added.NewerUntil is { } until && until > source.Request.NewerChanges.GetValueOrDefault(module.Name))
-            {
-                source = source with
-                {
-                    Request = source.Request with
-                    {
-                        NewerChanges = new Dictionary<string, DateTimeOffset>(source.Request.NewerChanges)
-                        {
-                            [module.Name] = until,
-                        },
-                    },
-                };
-            }
+            return source;
         }
-
-        return source;
+        var demand = DemandOf(text);
+        var scope = demand == StateDemand.Proven ? CaptureScope.None : CaptureScope.Pending;
+        // A point that is named by its id can be restored even if the other points cannot be listed.
+        var listing = demand == StateDemand.AsStored ? new([], [], []) : await points.ListOnceAsync(cancellationToken);
+        var state = await Timelines.ResolveAsync(
+            new(source.Point, With(listing, source), scope, demand),
+            cancellationToken
+        );
+        source = state.Manifest is null ? source : source.With(state.Manifest);
+        var newer = source.Request.NewerChanges;
+        if (state.NewerUntil is { } until && until > newer.GetValueOrDefault(_data!.Name))
+        {
+            newer = new Dictionary<string, DateTimeOffset>(newer) { [_data.Name] = until };
+        }
+        return source with { Request = source.Request with { NewerChanges = newer } };
     }
 
     /// <summary>Adds the newest captures before a moment, and records what they reach.</summary>
@@ -52,62 +64,53 @@ public sealed class CaptureChoice(ConfiguredPoints points, IReadOnlyList<ISource
         CancellationToken cancellationToken
     )
     {
-        foreach (var module in ModulesOf(source, needed))
+        if (!Applies(source, needed))
         {
-            var listing = await points.ListAsync(cancellationToken);
-            var later = listing
-                .Points.Where(entry =>
-                    entry.Point.Id > source.Point.Id
-                    && entry.Point.HasUsable(module.Name)
-                    && !(entry.Point.CompletedAt > at)
-                )
-                .ToList();
-            var query = new CaptureQuery(source, points.Trusted, ScopeOf(text, at, later))
+            return source;
+        }
+        var listing = await points.ListAsync(cancellationToken);
+        var scope =
+            at is not null || text is PointSelector.Latest or PointSelector.LatestProven
+                ? CaptureScope.All
+                : CaptureScope.SameClaims;
+        var query = new StateQuery(source.Point, With(listing, source), scope, DemandOf(text)) { At = at };
+        var (manifest, moment, _) = await Timelines.ResolveAsync(query, cancellationToken);
+        if (at is null && listing.FindUnreadableAfter(source.Point.Id) is { } unreadable)
+        {
+            moment = moment with
             {
-                At = at,
-                Newest = later.Find(entry => entry.OwnState != PointState.Suspect)?.Point,
-            };
-            var (manifest, moment, _) = await module.AddCapturesAsync(query, cancellationToken);
-            if (at is null && listing.FindUnreadableAfter(source.Point.Id) is { } unreadable)
-            {
-                moment = moment with
-                {
-                    Shortfall = $"the newer point {unreadable.Subject} cannot be used",
-                    ExactItems = new HashSet<string>(),
-                    Items = null,
-                };
-            }
-
-            source = (manifest is null ? source : source.With(manifest)) with
-            {
-                Request = source.Request with
-                {
-                    Time = at,
-                    Moments = new Dictionary<string, SourceMoment>(source.Request.Moments) { [module.Name] = moment },
-                },
+                Shortfall = $"the newer point {unreadable.Subject} cannot be used",
+                ExactItems = new HashSet<string>(),
+                Items = null,
             };
         }
-
-        return source;
-    }
-
-    private static CaptureScope ScopeOf(string text, DateTimeOffset? at, List<CatalogEntry> later)
-    {
-        // The user has gone back from a damaged point, and the newest captures share its data.
-        if (later is [{ State: PointState.Suspect }, ..])
+        var moments = new Dictionary<string, SourceMoment>(source.Request.Moments) { [_data!.Name] = moment };
+        return (manifest is null ? source : source.With(manifest)) with
         {
-            return CaptureScope.None;
-        }
-
-        return at is not null || text is PointSelector.Latest or PointSelector.LatestProven
-            ? CaptureScope.All
-            : CaptureScope.SameItems;
+            Request = source.Request with { Time = at, Moments = moments },
+        };
     }
 
-    private List<ISourceModule> ModulesOf(RestoreSource.FromPoint source, IReadOnlyList<string> needed) =>
-        [
-            .. modules.Where(module =>
-                module.HasCaptures && needed.Contains(module.Name) && source.Holds.Contains(module.Name)
-            ),
-        ];
+    private static StateDemand DemandOf(string text) =>
+        text switch
+        {
+            PointSelector.LatestProven => StateDemand.Proven,
+            _ when PointSelector.IsRelative(text) => StateDemand.Undamaged,
+            _ => StateDemand.AsStored,
+        };
+
+    private static CatalogListing With(CatalogListing listing, RestoreSource.FromPoint source) =>
+        listing with
+        {
+            Points =
+            [
+                .. listing
+                    .Points.Append(new CatalogEntry(source.Point, PointState.Stored, []))
+                    .DistinctBy(entry => entry.Point.Id)
+                    .OrderByDescending(entry => entry.Point.Id),
+            ],
+        };
+
+    private bool Applies(RestoreSource.FromPoint source, IReadOnlyList<string> needed) =>
+        IsNeededBy(needed) && source.Point.HasUsable(_data!.Name);
 }

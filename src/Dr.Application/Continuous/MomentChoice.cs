@@ -211,8 +211,7 @@ public sealed class MomentChoice(
     }
 
     private bool NeedsNoChanges(RestoreMoment moment, IReadOnlyList<string> needed) =>
-        moment.Offset is null
-        && (moment.Time is null || modules.Any(module => module.HasCaptures && needed.Contains(module.Name)));
+        moment.Offset is null && (moment.Time is null || Captures.IsNeededBy(needed));
 
     private string CarrierOf(string part) => new PartCatalog(modules).CarrierOf(part);
 
@@ -272,7 +271,11 @@ public sealed class MomentChoice(
                 moment = part == exact ? new RestoreMoment(moment.Time ?? replay.Reached) : moment;
                 replays[part] = part == exact ? replay with { Reached = moment.Time!.Value } : replay;
             }
-            else if (moment != new RestoreMoment())
+            // The backup of an application may outlast the changes of the other sources, which are then reported as older.
+            else if (
+                moment != new RestoreMoment()
+                && (exact is not null || !await Captures.NamesBackupAsync(moment.Time, wanted, cancellationToken))
+            )
             {
                 throw await new BasePoints(listing, moment).NotCoveredAsync(points.Segments, part, cancellationToken);
             }

@@ -34,7 +34,7 @@ internal sealed class DrillReading(
             "drill/open",
             "read and open every stored object",
             progress =>
-                points.Verifying(VerificationDepth.Opened, progress).RunAsync(point, readsAll, cancellationToken),
+                points.Verifying(VerificationDepth.Opened, progress).RunAsync(point, _ => readsAll, cancellationToken),
             seen => ($"{HumanText.Count(seen.ObjectsChecked, "object")}, {HumanText.Size(seen.BytesRead)}", seen.Passed)
         );
         var seconds = clock.GetElapsedTime(startedAt).TotalSeconds;

@@ -9,6 +9,7 @@ using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Manifests;
 using Dr.Modules.Restores;
+using Dr.Modules.Sources;
 using Dr.Proofs;
 using Dr.Runs;
 using Dr.Stores;
@@ -63,7 +64,7 @@ public sealed class DrillRun : IDisposable
     public async Task<RestoreSource.FromPoint> FindAsync(CancellationToken cancellationToken)
     {
         var listing = await _points.ListAsync(cancellationToken);
-        var isProven = listing.Points.Any(entry => entry.State == PointState.Proven);
+        var isProven = listing.Points.Any(entry => entry.ControlPlane == PointState.Proven);
         return await FindAsync(
             isProven ? PointSelector.LatestProven : PointSelector.Latest,
             SourceModules.PartsOf(_environment).Names,
@@ -153,7 +154,7 @@ public sealed class DrillRun : IDisposable
         var modules = SourceModules.Of(_environment);
         return
             seen.Rows.Any(row => row.Database is not null)
-            || modules.Any(module => module.DatabasesIn(point.Manifest).Any())
+            || modules.ApplicationData()?.DatabasesIn(point.Manifest).Any() == true
             ? DatabaseList.Of(await _points.ListAsync(cancellationToken), modules, point.Manifest, seen)
             : null;
     }

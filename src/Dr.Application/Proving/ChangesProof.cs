@@ -98,13 +98,11 @@ internal sealed class ChangesProof(
     {
         var reports = new List<ChangesReport>();
         var source = new RestoreSource.FromPoint(point, points.Opening()) { Catalog = points.Catalog };
-        foreach (
-            var module in _modules.Where(module => module.DatabaseLogs is not null && point.HasUsable(module.Name))
-        )
+        foreach (var module in _modules.OfType<IApplicationData>().Where(module => point.HasUsable(module.Name)))
         {
             await using var sandbox = await Sandbox.OpenAsync(folder, environment.Clock);
             reports.Add(
-                await module.DatabaseLogs!.ProveAsync(
+                await module.DatabaseLogs.ProveAsync(
                     ContextOf(module, sandbox, point.Manifest),
                     source,
                     progress,

@@ -50,7 +50,7 @@ public sealed class ProofRecorder : IDisposable
     {
         var level = report.Depth == VerificationDepth.Opened ? ProofLevel.Opened : ProofLevel.Stored;
         return AppendAsync(
-            Create(point, level, report.Passed, report.Findings, seconds) with
+            Create(point, level, report.HasControlPlanePassed(), report.Findings, seconds) with
             {
                 OpenedBy = report.OpenedBy,
             },
@@ -59,21 +59,28 @@ public sealed class ProofRecorder : IDisposable
     }
 
     /// <summary>An inconclusive trial is not recorded: a proof either passes or fails.</summary>
-    public async Task<Proof?> RecordAsync(
-        RecoveryPoint point,
-        TrialReport trial,
-        CancellationToken cancellationToken
-    ) =>
-        trial.Passed is { } passed
-            ? await AppendAsync(
-                Create(point, ProofLevel.Proven, passed, trial.OutcomeFindings(), trial.Restore?.Seconds) with
-                {
-                    Times = trial.Times,
-                    Databases = trial.HasDatabaseRows ? [.. trial.Rows.Where(row => row.Database is not null)] : null,
-                },
-                cancellationToken
-            )
-            : null;
+    public async Task<Proof?> RecordAsync(RecoveryPoint point, TrialReport trial, CancellationToken cancellationToken)
+    {
+        if (trial.Passed is not { } passed)
+        {
+            return null;
+        }
+        var proof = Create(point, ProofLevel.Proven, passed, trial.OutcomeFindings(), trial.Restore?.Seconds) with
+        {
+            Times = trial.Times,
+            Databases = trial.HasDatabaseRows ? [.. trial.Rows.Where(row => row.Database is not null)] : null,
+        };
+        if (passed && proof.HasFoundDamage())
+        {
+            // A copy has other files, so it gets no proof with such damage. It gets this one, for the rest of the point.
+            await AppendAsync(proof with { Findings = [.. proof.Findings.Select(WithoutDamage)] }, cancellationToken);
+            proof = proof with { At = proof.At.AddMilliseconds(1) };
+        }
+        return await AppendAsync(proof, cancellationToken);
+
+        static Finding WithoutDamage(Finding finding) =>
+            finding.IsDamage ? finding with { Severity = Severity.Warning, IsDamage = false } : finding;
+    }
 
     /// <summary>Repeats a proof with the rate and the damage of the changes that lead to its point. The point is good, so damage is a warning.</summary>
     public Task<Proof> RecordAsync(Proof proof, ChangesReport changes, CancellationToken cancellationToken)

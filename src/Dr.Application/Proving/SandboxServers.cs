@@ -50,21 +50,28 @@ internal sealed class SandboxServers(Sandbox sandbox, ProofOptions options, Prog
         CancellationToken cancellationToken
     )
     {
-        var context = ContextOf(source.Point.Manifest, skipped);
-        foreach (var module in SourceModules.Of(environment).Where(module => skipped.IsTried(module.Name)))
+        if (SourceModules.Of(environment).ApplicationData() is not { } data || !skipped.IsTried(data.Name))
         {
-            if (await module.ProveDatabasesAsync(context, source, progress, cancellationToken) is var (rows, findings))
-            {
-                trial = trial with
-                {
-                    Rows = [.. trial.Rows, .. rows],
-                    Findings = [.. trial.Findings, .. findings],
-                    HasDatabaseRows = true,
-                };
-            }
+            return trial;
         }
-
-        return trial;
+        var failed = trial
+            .Findings.Where(finding => finding.IsOfWholeApplication)
+            .Select(finding => finding.Application!);
+        var context = ContextOf(source.Point.Manifest, skipped);
+        var (rows, findings) = await data.ProveDatabasesAsync(
+            context,
+            source,
+            failed.ToHashSet(),
+            progress,
+            cancellationToken
+        );
+        trial = trial with
+        {
+            Rows = [.. trial.Rows, .. rows],
+            Findings = [.. trial.Findings, .. findings],
+            HasDatabaseRows = true,
+        };
+        return TrialVerdict.WithApplications(trial, findings);
     }
 
     private ProofContext ContextOf(Manifest manifest, SkippedParts skipped) =>

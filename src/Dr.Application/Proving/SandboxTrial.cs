@@ -141,7 +141,8 @@ public sealed class SandboxTrial(
             trial = await servers.ProveDatabasesAsync(trial, source, skipped, progress, cancellationToken);
         }
 
-        return trial.Passed is false && SandboxFreeSpace.IsFull(folder)
+        var hasFailed = trial.Passed is false || trial.Findings.Any(finding => finding.IsOfWholeApplication);
+        return hasFailed && SandboxFreeSpace.IsFull(folder)
             ? throw SandboxFreeSpace.RanFull(folder)
             : trial with
             {

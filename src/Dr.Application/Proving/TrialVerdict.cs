@@ -67,9 +67,10 @@ public static class TrialVerdict
                 .. Doubts(report, findings),
             ]
         );
-        return new TrialReport
+        var damage = report.OutcomeFindings.Concat(findings).Where(finding => finding.IsDamage).ToList();
+        var trial = new TrialReport
         {
-            Passed = ProofOutcome.Of(rows, report.Damaged || findings.Any(finding => finding.IsDamage)).Passed,
+            Passed = ProofOutcome.Of(rows, damage.Exists(finding => !finding.IsOfWholeApplication)).Passed,
             Rows = rows,
             Restore = report,
             Covered =
@@ -91,6 +92,28 @@ public static class TrialVerdict
                     PointGaps.AbnormalSource(finding) is not null || PointGaps.IsInconsistency(finding)
                 ),
             ],
+        };
+        return WithApplications(trial, report.OutcomeFindings);
+    }
+
+    /// <summary>Adds a row for each application whose data has not passed. The rest of the point is proven without it.</summary>
+    public static TrialReport WithApplications(TrialReport trial, IReadOnlyList<Finding> findings)
+    {
+        var failures = findings.Where(finding => finding is { IsDegrading: true, IsOfWholeApplication: true }).ToList();
+        var rows = failures.Select(finding => new ProofRow(
+            finding.Subject,
+            finding.IsDamage ? SourceProofState.Failed : SourceProofState.Abnormal,
+            IsData: false,
+            finding.Message
+        )
+        {
+            PartOf = RestoreParts.Volumes,
+        });
+        return trial with
+        {
+            Rows = [.. trial.Rows, .. rows.DistinctBy(row => row.Source)],
+            // An inconclusive proof is not recorded, but damage must be.
+            Passed = trial.Passed ?? (failures.Exists(finding => finding.IsDamage) ? false : null),
         };
     }
 
@@ -153,7 +176,7 @@ public static class TrialVerdict
         results.AddRange(
             from finding in manifest.Findings
             let source = PointGaps.AbnormalSource(finding)
-            where source is not null
+            where source is not null && !manifest.IsOfApplications(finding)
             select new ProofRow(source, SourceProofState.Abnormal, true, $"{finding.Subject}: {finding.Message}")
         );
         return

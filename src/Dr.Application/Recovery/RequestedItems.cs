@@ -79,7 +79,7 @@ internal static class RequestedItems
             item =
                 moment.Shortfall is null || moment.ExactItems?.Contains(item.Name) == true
                     ? item
-                    : item.AtBest(ItemState.Older, moment.Shortfall);
+                    : item.AtBest(ItemState.Older, moment.Of(item.Name).Shortfall ?? moment.Shortfall);
         }
         if (
             item.Moment is not null

@@ -2,7 +2,6 @@ using Dr.Catalogs;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
-using Dr.Modules.Topology;
 using Dr.Protection;
 using Dr.Segments;
 
@@ -19,10 +18,8 @@ public static class ApplicationCommands
         var name = application.Name;
         yield return new($"{backUp} --namespace {name}", "Back it up before a change");
         yield return Restore($"history namespace/{name} --since 24h", "See what has changed");
-        var good = timeline.Backups.Where(backup => backup.Problem is null).ToList();
-
-        // A rollback needs the objects of the same moment.
-        if (good.Find(backup => backup.Point is not null || HasObjects(timeline, backup.Time)) is { } whole)
+        var good = timeline.Backups.Where(backup => backup.Problem is null || backup.HasOnlyFiles).ToList();
+        if (good.Find(backup => !backup.HasOnlyFiles) is { } whole)
         {
             yield return Restore(
                 $"rollback namespace/{name} {OptionOf(whole)}",
@@ -67,9 +64,4 @@ public static class ApplicationCommands
     /// <summary>How <c>rollback</c> and <c>restore</c> name a backup.</summary>
     public static string OptionOf(ApplicationBackup backup) =>
         backup.Point is { } point ? $"--from {point}" : $"--at {RestoreMoment.Text(backup.Time)}";
-
-    private static bool HasObjects(ApplicationTimeline timeline, DateTimeOffset time) =>
-        timeline.Windows.Any(window =>
-            window.Source == RestoreParts.Objects && window.From <= time && time <= window.Until
-        );
 }

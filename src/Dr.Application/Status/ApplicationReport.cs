@@ -5,6 +5,7 @@ using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Sandboxes;
+using Dr.Modules.Sources;
 
 namespace Dr.Application.Status;
 
@@ -13,7 +14,7 @@ public sealed record ApplicationReport(
     DateTimeOffset At,
     ClusterName Cluster,
     ApplicationStatus Application,
-    ApplicationTimeline Timeline
+    RestorableMoments Timeline
 )
 {
     public IReadOnlyList<Example> Commands { get; private init; } = [];
@@ -60,12 +61,8 @@ public sealed record ApplicationReport(
             summary.Listing
             ?? throw new DrException(ErrorCode.Failed, summary.Findings[0].Message, summary.Findings[0].Hint);
         using var points = new ConfiguredPoints(configuration, cluster, invocation.ProgramEnvironment);
-        var timeline = await new ApplicationReader(
-            invocation.Modules(),
-            points.Reader,
-            points.Layout,
-            points.Trusted
-        ).ReadTimelineAsync(name, listing, cancellationToken);
+        var reader = new ProtectionReader(configuration, cluster, invocation.ProgramEnvironment, points.Reader);
+        var timeline = await reader.ReadMomentsAsync(points.Catalog, listing, name, cancellationToken);
         var application =
             summary.Applications.FirstOrDefault(application => application.Name == name)
             ?? throw Unknown(summary, name, timeline);
@@ -79,13 +76,13 @@ public sealed record ApplicationReport(
         );
     }
 
-    private static DrException Unknown(ClusterSummary summary, string name, ApplicationTimeline timeline)
+    private static DrException Unknown(ClusterSummary summary, string name, RestorableMoments timeline)
     {
         var nearest = Spelling.Nearest(name, summary.Applications.Select(application => application.Name));
         var hint = (timeline.Backups, nearest) switch
         {
             ([var last, ..], _) =>
-                $"its last backup is from {HumanText.Time(last.Time)}; `dr-restore restore namespace/{name} {ApplicationCommands.OptionOf(last)}` restores it",
+                $"its last backup is from {HumanText.Time(last.Time)}{(timeline.Kept is [var kept, ..] ? $", and is {kept.DescribeEnd()}" : "")}; `dr-restore restore namespace/{name} {ApplicationCommands.OptionOf(last)}` restores it",
             (_, not null) => $"did you mean `{nearest}`?",
             _ =>
                 $"`dr-restore status --all` lists the applications with data, and `dr-restore ls latest -n {name}` the objects of this one",

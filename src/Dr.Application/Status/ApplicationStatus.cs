@@ -1,4 +1,6 @@
 using Dr.Findings;
+using Dr.Infrastructure.Wording;
+using Dr.Modules.Sources;
 using Dr.Proofs;
 using Dr.Protection;
 
@@ -34,16 +36,16 @@ public sealed record ApplicationStatus(
     /// <returns>Worst first.</returns>
     public static IReadOnlyList<ApplicationStatus> Of(
         ClusterProtection seen,
-        DatabaseReach logs,
+        LogOverview logs,
         IEnumerable<Finding> findings,
         DateTimeOffset now
     )
     {
         var history = seen.Listing.DatabaseHistory();
-        var byApplication = findings.ToLookup(StoredApplication.NameIn);
+        var byApplication = findings.ToLookup(finding => finding.Application);
         var failed = history
             .Current.Where(database => database.Failure is not null)
-            .ToLookup(database => StoredApplication.NameIn(database.Name));
+            .ToLookup(database => ClaimName.Of(database.Name).Namespace);
         return
         [
             .. seen
@@ -63,7 +65,7 @@ public sealed record ApplicationStatus(
                 .Where(database => database.Exemption is null)
                 .Select(database => history.LastSoundAt(database.Name))
                 .Append(stored.ProvenAt);
-            var own = stored.Findings.UnionBy(byApplication[stored.Name], finding => (finding.Code, finding.Subject));
+            var own = byApplication[stored.Name].UnionBy(stored.Findings, finding => (finding.Code, finding.Subject));
             var status = new ApplicationStatus(
                 stored.Name,
                 stored.Claims,
@@ -79,6 +81,10 @@ public sealed record ApplicationStatus(
             return status with { State = state, Problem = problem };
         }
     }
+
+    /// <summary>For example <c>58 of 60 applications protected</c>.</summary>
+    public static string Tally(int protectedCount, int all) =>
+        $"{protectedCount} of {HumanText.Count(all, "application")} protected";
 
     /// <summary>The age of its files, and that of the databases whose logs are stored.</summary>
     public string DescribeLoss(DateTimeOffset now, Func<TimeSpan, string> duration)
@@ -109,7 +115,19 @@ public sealed record ApplicationStatus(
                 ProtectionState.Unprotected,
                 "a database is damaged"
             ),
+            _ when Findings.Any(finding => finding.IsDamage) => (
+                ProtectionState.Unprotected,
+                "its newest backup is damaged"
+            ),
             _ when now - Moment > objective => (ProtectionState.Unprotected, "older than the objective"),
+            _ when Findings.Any(finding => finding.Code == Codes.Protection.RpoMissed) => (
+                ProtectionState.Unprotected,
+                "no complete, proven backup within the objective"
+            ),
+            _ when Findings.Any(finding => finding.Code == Codes.Volumes.NotRestored) => (
+                ProtectionState.Attention,
+                "the data of its replaced cluster is not restored"
+            ),
             _ when Databases.Any(database => database.NotChecked is not null) => (
                 ProtectionState.Attention,
                 "a database is not checked"

@@ -10,6 +10,7 @@ internal static class ApplicationStatusText
 {
     private const int MaxRows = 20;
     private const int MaxBackups = 10;
+    private const int MaxKept = 5;
 
     public static void ShowRows(
         IAnsiConsole console,
@@ -49,6 +50,14 @@ internal static class ApplicationStatusText
         console.WriteLine($"For details and commands, add -n {applications[0].Name}");
     }
 
+    public static void ShowKept(IAnsiConsole console, IReadOnlyList<KeptState> kept, bool all) =>
+        Section(
+            console,
+            KeptStateText.Heading,
+            kept.Select(state => (state.Name, state.Describe())),
+            all ? null : MaxKept
+        );
+
     public static void Show(IAnsiConsole console, ApplicationReport report, bool all)
     {
         var (now, cluster, application, timeline) = report;
@@ -85,6 +94,7 @@ internal static class ApplicationStatusText
             MaxBackups
         );
 
+        ShowKept(console, timeline.Kept, all);
         // A wrapped command cannot be copied.
         console.Profile.Width = short.MaxValue;
         console.Heading("Commands");
@@ -94,17 +104,21 @@ internal static class ApplicationStatusText
             console.WriteLine(TerminalText.Escape(command.CommandLine));
         }
 
-        void Section(string heading, IEnumerable<(string, string)> rows, int most)
+        void Section(string heading, IEnumerable<(string, string)> rows, int most) =>
+            ApplicationStatusText.Section(console, heading, rows, all ? null : most);
+    }
+
+    /// <param name="most">Null for all rows.</param>
+    private static void Section(IAnsiConsole console, string heading, IEnumerable<(string, string)> rows, int? most)
+    {
+        if (rows.ToList() is [_, ..] lines)
         {
-            if (rows.ToList() is [_, ..] lines)
-            {
-                console.Heading(heading);
-                console.Facts(
-                    all || lines.Count <= most
-                        ? lines
-                        : [.. lines.Take(most), ($"and {lines.Count - most} more", "--all lists them")]
-                );
-            }
+            console.Heading(heading);
+            console.Facts(
+                lines.Count > most
+                    ? [.. lines.Take(most.Value), ($"and {lines.Count - most} more", "--all lists them")]
+                    : lines
+            );
         }
     }
 
@@ -114,7 +128,7 @@ internal static class ApplicationStatusText
             : $"{(claim.IsLeftOut ? "left out" : "NO BACKUP")}: {claim.Copy}";
 
     private static string Describe(ApplicationBackup backup, DateTimeOffset now) =>
-        $"{Ago(backup.Time, now)}, {HumanText.Size(backup.Bytes)}, {(backup.Problem is { } problem ? $"WARNING: {problem}" : backup.Kind)}";
+        $"{Ago(backup.Time, now)}, {HumanText.Size(backup.Bytes)}, {(backup is { Problem: { } problem, HasOnlyFiles: false } ? $"WARNING: {problem}" : backup.Problem ?? backup.Kind)}";
 
     private static string StateOf(ApplicationStatus application) =>
         application.State switch

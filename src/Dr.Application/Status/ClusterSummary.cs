@@ -4,7 +4,6 @@ using Dr.Copies;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
-using Dr.Manifests;
 using Dr.Modules.Sources;
 using Dr.Proofs;
 using Dr.Protection;
@@ -42,6 +41,9 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
     /// <summary>Worst first.</summary>
     public IReadOnlyList<ApplicationStatus> Applications { get; init; } = [];
 
+    /// <summary>The last states of deleted claims and replaced clusters.</summary>
+    public IReadOnlyList<KeptState> Kept { get; init; } = [];
+
     /// <summary>Null if the store cannot be read.</summary>
     internal CatalogListing? Listing { get; init; }
 
@@ -66,25 +68,15 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
         using var points = new ConfiguredPoints(configuration, cluster, invocation.ProgramEnvironment);
         try
         {
+            var reader = new ProtectionReader(configuration, cluster, invocation.ProgramEnvironment, points.Reader);
             var reading = await invocation.WaitForAsync(
                 points.Reader.Description,
-                StoreReading.ReadAsync(configuration, cluster, points, invocation.ProgramEnvironment, cancellationToken)
+                reader.ReadAsync(points.Catalog, cancellationToken)
             );
-            var (seen, runs, _, databases) = reading;
+            var (seen, runs, _, logs) = reading;
             var usable = seen.Listing.UsableSince();
-            var copies = await CopiesAsync(
-                points,
-                usable,
-                [.. CoveredWindow.Of(runs, usable), .. databases.IndexWindow]
-            );
-            seen = seen.With(seen.Newest?.Point.Manifest.Findings.Where(PointGaps.IsInconsistency) ?? [])
-                .WithRefillFrom(copies.Where(copy => copy.Newest is not null).MaxBy(copy => copy.Newest)?.Name);
-            seen = await new ApplicationReader(
-                invocation.Modules(),
-                points.Reader,
-                points.Layout,
-                points.Trusted
-            ).AddToAsync(seen, cancellationToken);
+            var copies = await CopiesAsync(points, usable, [.. CoveredWindow.Of(runs, usable), .. logs.IndexWindow()]);
+            seen = seen.WithRefillFrom(copies.Where(copy => copy.Newest is not null).MaxBy(copy => copy.Newest)?.Name);
             seen = await FirstBackup.AddToAsync(
                 seen,
                 points.Reader,
@@ -119,7 +111,13 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
         var lags = cluster.Continuous is { Databases: true } options
             ? databases.FindingsAt(seen.At, options, seen.Newest?.Point.CompletedAt ?? seen.At)
             : [];
-        var verdict = ClusterVerdict.Of(seen, cluster.Continuous, [.. lags, .. copies.SelectMany(Behind)], seen.At);
+        var verdict = ClusterVerdict.Of(
+            seen,
+            databases,
+            cluster.Continuous,
+            [.. lags, .. copies.SelectMany(Behind)],
+            seen.At
+        );
         return this with
         {
             State = verdict.State,
@@ -134,7 +132,8 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
             IsRehearsed = RecoveryPrediction.IsRehearsed(drills),
             Copies = copies,
             Databases = databases.Extend(DatabaseList.Of(seen.Listing, modules)),
-            Applications = ApplicationStatus.Of(seen, databases, verdict.Findings, seen.At),
+            Applications = verdict.Applications,
+            Kept = seen.Kept,
             Listing = seen.Listing,
             NotProtected = SourceLosses.NotProtectedIn(seen),
             Findings = [.. verdict.Findings.Where(finding => finding.IsDegrading)],

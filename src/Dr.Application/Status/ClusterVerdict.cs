@@ -1,7 +1,7 @@
 using Dr.Application.Configuration;
 using Dr.Findings;
 using Dr.Infrastructure.Wording;
-using Dr.Manifests;
+using Dr.Modules.Sources;
 using Dr.Protection;
 using Dr.Segments;
 
@@ -15,11 +15,15 @@ public sealed record ClusterVerdict(
     IReadOnlyList<Finding> Findings
 )
 {
-    /// <param name="seen">The store, with what <see cref="RestoreReach"/> adds.</param>
+    /// <summary>Worst first.</summary>
+    public IReadOnlyList<ApplicationStatus> Applications { get; private init; } = [];
+
+    /// <param name="seen">From <see cref="ProtectionReader"/>.</param>
     /// <param name="continuous">Null if changes are not to be stored.</param>
     /// <param name="warnings">About the copies and the service. They never make a cluster unprotected.</param>
     public static ClusterVerdict Of(
         ClusterProtection seen,
+        LogOverview logs,
         ContinuousOptions? continuous,
         IReadOnlyList<Finding> warnings,
         DateTimeOffset now
@@ -32,13 +36,10 @@ public sealed record ClusterVerdict(
             select Lag(source.Source, source.Moment!.Value, source.LagCause);
         List<Finding> findings = [.. seen.Findings];
         findings.AddRange(warnings.Where(IsNew).ToList());
-        var afterPoint = seen
-            .Applications.Where(application => application.IsAfterPoint)
-            .SelectMany(application => application.Findings);
-        findings.AddRange(afterPoint.Where(finding => finding.IsDegrading && IsNew(finding)).ToList());
         findings.AddRange(lags.Where(IsNew).ToList());
+        var applications = seen.Applications.Count == 0 ? [] : ApplicationStatus.Of(seen, logs, findings, now);
         return new(
-            seen.Worst == Severity.Critical ? ProtectionState.Unprotected
+            IsUnprotected(seen, applications) ? ProtectionState.Unprotected
                 : findings.Exists(finding => finding.IsDegrading)
                 || seen.NewestProven is null
                 || seen.Sources.Any(source => source.Moment is null || !source.IsComplete)
@@ -46,15 +47,33 @@ public sealed record ClusterVerdict(
                 : ProtectionState.Protected,
             seen.Sources,
             [.. findings.OrderByDescending(finding => finding.Severity)]
-        );
+        )
+        {
+            Applications = applications,
+        };
 
         bool IsNew(Finding finding) =>
             !findings.Exists(known => (known.Code, known.Subject) == (finding.Code, finding.Subject));
     }
 
+    // An application has a state of its own. Only the loss of all of them is also that of the cluster.
+    private static bool IsUnprotected(ClusterProtection seen, IReadOnlyList<ApplicationStatus> applications)
+    {
+        var critical = seen
+            .Findings.Where(finding => finding.Severity == Severity.Critical)
+            .ToLookup(finding => finding.Application);
+        return critical.Contains(null)
+            || (
+                applications.Count > 0
+                && applications.All(application =>
+                    application.State == ProtectionState.Unprotected && critical.Contains(application.Name)
+                )
+            );
+    }
+
     /// <summary>For people: without the finding that only says that the newest point has warnings, if another one describes them.</summary>
     public static IReadOnlyList<Finding> WithoutSummary(IReadOnlyList<Finding> findings) =>
-        findings.Any(finding => finding.Code == Codes.Protection.Partial || PointGaps.IsInconsistency(finding))
+        findings.Any(finding => finding.Code == Codes.Protection.Partial)
             ? [.. findings.Where(finding => finding.Code != Codes.Protection.Degraded)]
             : findings;
 
@@ -86,7 +105,7 @@ public enum ProtectionState
     /// <summary>It can be restored, with a warning; or no point is proven yet.</summary>
     Attention,
 
-    /// <summary>It has no point, its newest is damaged, or its objective for data loss is missed.</summary>
+    /// <summary>It has no point, its newest is damaged, or its objective for data loss is missed. For a cluster: of its control plane, or of all its applications.</summary>
     Unprotected,
 
     Unknown,

@@ -14,7 +14,7 @@ public static class DatabaseList
     {
         var history = listing.DatabaseHistory();
         var rows =
-            from module in modules
+            from module in modules.OfType<IApplicationData>()
             from entry in listing.Points.Where(entry => entry.Point.Sources.Contains(module.Name)).Take(1)
             from row in module.DatabasesIn(entry.Point.Manifest)
             select history.StatusOf(row);
@@ -40,7 +40,7 @@ public static class DatabaseList
         [
             .. trial
                 .Rows.Where(row => row.Database is not null)
-                .UnionBy(modules.SelectMany(module => module.DatabasesIn(manifest)), row => row.Source)
+                .UnionBy(modules.ApplicationData()?.DatabasesIn(manifest) ?? [], row => row.Source)
                 .Select(listing.DatabaseHistory().StatusOf),
         ];
 

@@ -2,7 +2,9 @@ using Dr.Application.Configuration;
 using Dr.Copies;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
+using Dr.Leases;
 using Dr.Proofs;
 using Dr.Protection;
 using Dr.Segments;
@@ -32,11 +34,28 @@ public static class ListedCopies
         {
             var ofCopy = configuration.Using(copy.Name);
             var environment = invocation.ProgramEnvironment;
+            var isReceiving = false;
             var (reading, problem) = await CopyQuery.AskAsync<StoreReading>(
                 ofCopy,
                 cluster,
                 environment,
-                async (points, stop) => await StoreReading.ReadAsync(ofCopy, cluster, points, environment, stop),
+                async (points, stop) =>
+                {
+                    var leases = new LeaseReader(
+                        points.Reader,
+                        points.Layout with
+                        {
+                            Scope = StoreLeases.SharedScope,
+                        },
+                        new LinuxLeaseHolders(),
+                        environment.Clock
+                    );
+                    isReceiving = leases.Holding((await leases.ReadAsync(stop)).Newest) is not null;
+                    return await new ProtectionReader(ofCopy, cluster, environment, points.Reader).ReadAsync(
+                        points.Catalog,
+                        stop
+                    );
+                },
                 cancellationToken
             );
             if (reading is null)
@@ -44,7 +63,7 @@ public static class ListedCopies
                 return new ListedCopy(copy.Name, null, null, problem);
             }
 
-            var listed = Compare(copy.Name, reading, usable, covered);
+            var listed = Compare(copy.Name, reading, isReceiving, usable, covered);
             try
             {
                 return
@@ -102,19 +121,21 @@ public static class ListedCopies
         return null;
     }
 
+    /// <param name="isReceiving">The data of applications is being copied. It follows its points, which count as lag until then.</param>
     private static ListedCopy Compare(
         string name,
         StoreReading copy,
+        bool isReceiving,
         IReadOnlyList<(RecoveryPointId Id, DateTimeOffset Time)> usable,
         IReadOnlyList<CoveredWindow> covered
     )
     {
         var seen = copy.Protection;
-        var points = copy.Protection.Listing.Points;
+        var points = seen.Listing.Points.SkipWhile(entry => isReceiving && entry.MissingShared.Count > 0).ToList();
         var newest = points.FirstOrDefault(entry => entry.IsComplete)?.Point.Id;
         var ends = copy
             .Runs.Select(run => run.Last)
-            .Append(copy.Databases.Index)
+            .Append(copy.Logs.Index)
             .OfType<SegmentHeader>()
             .GroupBy(last => last.Source)
             .ToDictionary(source => source.Key, source => source.Last());
@@ -135,7 +156,7 @@ public static class ListedCopies
                 ? $"its point {unreadable.Subject} cannot be used"
             : seen.Sources.FirstOrDefault(source => source.IsCutOff && source.ChangesIn == source.Source) is { } cut
                 ? $"a restore cannot reach its newest changes of {cut.Source}"
-            : copy.Databases.Damage.FirstOrDefault()?.Message;
+            : copy.Logs.Damage.FirstOrDefault()?.Message;
         var problem = loss is null ? null : $"{loss}; see `dr-restore status --store {name}`";
         return new ListedCopy(name, newest, Math.Round(lag.TotalSeconds, 3), problem, isArchived)
         {

@@ -19,6 +19,11 @@ public sealed class RestoreReach(DrConfiguration configuration, ClusterOptions c
     private readonly PartCatalog _parts = SourceModules.PartsOf(environment);
     private readonly AvailableKeys _keys = AvailableKeys.Of(configuration, cluster, environment);
 
+    /// <summary>Those whose identities are available; null if they are not known.</summary>
+    public IReadOnlySet<string>? Recipients => _keys.Recipients;
+
+    public bool CanOpen(RecoveryPoint point, string source) => _keys.Open(point, source);
+
     /// <summary>The points from which the stored changes would be replayed.</summary>
     public IReadOnlyList<(RecoveryPointId Id, string Source, DateTimeOffset Time)> StartsIn(ClusterProtection seen) =>
         [
@@ -57,22 +62,6 @@ public sealed class RestoreReach(DrConfiguration configuration, ClusterOptions c
         }
     }
 
-    /// <inheritdoc cref="DatabaseReach"/>
-    public async Task<DatabaseReach> ReadDatabasesAsync(
-        SegmentReader segments,
-        CatalogListing listing,
-        CancellationToken cancellationToken
-    ) =>
-        cluster.Continuous is { Databases: true }
-            ? await DatabaseReach.ReadAsync(
-                segments,
-                listing,
-                DatabaseList.Of(listing, _modules),
-                _keys.Recipients,
-                cancellationToken
-            )
-            : DatabaseReach.None;
-
     /// <summary>Adds the moment of each source, and a finding for everything that is stored or configured and out of reach.</summary>
     public ClusterProtection AddTo(ClusterProtection seen, IReadOnlyList<SegmentRun> runs)
     {
@@ -109,7 +98,7 @@ public sealed class RestoreReach(DrConfiguration configuration, ClusterOptions c
 
     private static IEnumerable<RecoveryPoint> UsablePoints(ClusterProtection seen, string source) =>
         seen
-            .Past.Where(entry => entry.For([source]).State != PointState.Suspect && entry.Point.HasUsable(source))
+            .Past.Where(entry => entry.ControlPlane != PointState.Suspect && entry.Point.HasUsable(source))
             .Select(entry => entry.Point);
 
     private RestorableSource Reach(

@@ -11,16 +11,7 @@ internal static class StatusText
 
     public static void Show(IAnsiConsole console, ClusterSummary summary, DateTimeOffset now, bool all)
     {
-        var state = summary.State switch
-        {
-            ProtectionState.Protected => "protected",
-            ProtectionState.Attention => summary.NewestProven is null
-                ? "NOT PROVEN YET"
-                : "protected, but needs attention",
-            ProtectionState.Unprotected => "NOT PROTECTED",
-            _ => "UNKNOWN: its store cannot be read",
-        };
-        console.Heading($"{summary.Cluster}: {state}");
+        console.Heading($"{summary.Cluster}: {HeadlineOf(summary)}");
         List<(string, string)> facts =
         [
             .. summary.Sources.Select(source => ($"loss of {source.Source}", source.Describe(now))),
@@ -62,7 +53,25 @@ internal static class StatusText
 
         console.Facts(facts);
         ApplicationStatusText.ShowRows(console, summary.Applications, now, all);
+        ApplicationStatusText.ShowKept(console, summary.Kept, all);
         console.Findings(ClusterVerdict.WithoutSummary(summary.Findings));
+    }
+
+    private static string HeadlineOf(ClusterSummary summary)
+    {
+        var applications = summary.Applications.CountBy(application => application.State).ToDictionary();
+        var state = summary switch
+        {
+            { State: ProtectionState.Protected } => "protected",
+            { State: ProtectionState.Unprotected } => "NOT PROTECTED",
+            { State: ProtectionState.Unknown } => "UNKNOWN: its store cannot be read",
+            { NewestProven: null } => "NOT PROVEN YET",
+            _ when applications.ContainsKey(ProtectionState.Unprotected) => "needs attention",
+            _ => "protected, but needs attention",
+        };
+        return applications.Count == 0
+            ? state
+            : $"{state}; {ApplicationStatus.Tally(applications.GetValueOrDefault(ProtectionState.Protected), summary.Applications.Count)}";
     }
 
     private static string Time(double seconds) =>

@@ -21,9 +21,10 @@ public sealed record StoreEnd(RecoveryPointId? Point, IReadOnlyDictionary<string
             end => end.Key,
             end => end.Value.Until
         );
-        foreach (var module in modules)
+        foreach (var module in modules.OfType<IApplicationData>())
         {
-            if (await module.FindLastCaptureAsync(points.Reader, points.Layout, cancellationToken) is { } captured)
+            var timelines = module.TimelinesIn(points.Reader, points.Layout, points.Trusted);
+            if (await timelines.FindLastCaptureAsync(cancellationToken) is { } captured)
             {
                 times[module.Name] = new[] { captured, times.GetValueOrDefault(StreamIndex.Source) }.Max();
             }

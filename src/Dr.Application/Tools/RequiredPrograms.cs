@@ -85,7 +85,7 @@ public sealed class RequiredPrograms(
     public async Task<IReadOnlyList<RequiredProgram>> FindDatabaseServersAsync(CancellationToken cancellationToken)
     {
         var found = new List<RequiredProgram>();
-        foreach (var module in Modules)
+        foreach (var module in Modules.OfType<IApplicationData>())
         {
             found.AddRange(
                 await module.FindDatabaseServersAsync(Context, () => NewestAsync(module.Name), cancellationToken)

@@ -16,12 +16,12 @@ public sealed class PointVerification(
 )
 {
     public Task<VerificationReport> RunAsync(RecoveryPoint point, CancellationToken cancellationToken) =>
-        RunAsync(point, readsSharedData: true, cancellationToken);
+        RunAsync(point, _ => true, cancellationToken);
 
-    /// <param name="readsSharedData">False to check only that the shared objects exist.</param>
+    /// <param name="reads">Whether the data of an application is read. Otherwise it only has to exist.</param>
     public async Task<VerificationReport> RunAsync(
         RecoveryPoint point,
-        bool readsSharedData,
+        Func<string, bool> reads,
         CancellationToken cancellationToken
     )
     {
@@ -31,11 +31,11 @@ public sealed class PointVerification(
             report = await shared.AddAsync(
                 report,
                 new RestoreSource.FromPoint(point, reader),
-                readsSharedData,
+                reads,
                 cancellationToken
             );
         }
-        if (depth != VerificationDepth.Opened || !report.Passed)
+        if (depth != VerificationDepth.Opened || !report.HasControlPlanePassed())
         {
             return report;
         }

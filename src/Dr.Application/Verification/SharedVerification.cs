@@ -10,61 +10,60 @@ using Dr.Verification;
 
 namespace Dr.Application.Verification;
 
-/// <summary>Verifies the shared data that the points of one store need. Reads each object once, however many points are verified.</summary>
+/// <summary>Verifies the data of the applications in one store. Reads each object once, however many points are verified.</summary>
 public sealed class SharedVerification(IReadOnlyList<ISourceModule> modules)
 {
     private readonly HashSet<SharedObject> _intact = [];
 
-    /// <param name="readsData">False to check only that the objects exist.</param>
+    /// <param name="reads">Whether the data of an application is read. Otherwise it only has to exist.</param>
     public async Task<VerificationReport> AddAsync(
         VerificationReport report,
         RestoreSource.FromPoint source,
-        bool readsData,
+        Func<string, bool> reads,
         CancellationToken cancellationToken
     )
     {
-        var point = source.Point;
-        var reader = source.Reader;
-        foreach (
-            var module in modules.Where(module =>
-                module.SharedObjects is not null && point.Sources.Contains(module.Name)
-            )
-        )
+        var (point, reader) = source;
+        if (modules.ApplicationData() is not { } data || !point.Sources.Contains(data.Name))
         {
-            var status = await module.SharedObjects!.FindMissingAsync(
-                reader.Store,
-                reader.Layout,
-                [point],
-                cancellationToken
-            );
-            report = report with { Findings = [.. report.Findings, .. status.Missing.Values] };
-            if (readsData && report.Passed)
-            {
-                report = await ReadAsync(report, module.SharedObjects, reader, cancellationToken);
-            }
-            if (readsData && report is { Passed: true, Depth: VerificationDepth.Opened })
-            {
-                report = report with
-                {
-                    Findings = [.. report.Findings, .. await module.CheckSharedAsync(source, cancellationToken)],
-                };
-            }
+            return report;
         }
-        return report;
+        var status = await data.SharedObjects.FindMissingAsync(reader.Store, reader.Layout, [point], cancellationToken);
+        report = report with { Findings = [.. report.Findings, .. status.Missing[point.Id]] };
+        var users = data.SharedObjects.ApplicationsOf(point.Manifest);
+        if (!report.HasControlPlanePassed() || !users.SelectMany(group => group).Any(IsLeft))
+        {
+            return report;
+        }
+        var objects = await data.SharedObjects.ListAsync(reader.Store, reader.Layout, cancellationToken);
+        foreach (var group in objects.GroupBy(stored => stored.Group).Where(group => users[group.Key].Any(IsLeft)))
+        {
+            (report, var damaged) = await ReadAsync(report, group, reader, cancellationToken);
+            var findings = damaged is { } key ? users[group.Key].Select(name => Damaged(data.Name, name, key)) : [];
+            report = report with { Findings = [.. report.Findings, .. findings] };
+        }
+        if (report.Depth != VerificationDepth.Opened)
+        {
+            return report;
+        }
+        var intact = users.SelectMany(group => group).Where(IsLeft).ToHashSet();
+        var opened = intact.Count == 0 ? [] : await data.CheckDataAsync(source, intact, cancellationToken);
+        return report with { Findings = [.. report.Findings, .. opened] };
+
+        bool IsLeft(string application) =>
+            reads(application)
+            && !report.Findings.Any(finding => finding.IsDamage && finding.Application == application);
     }
 
-    private async Task<VerificationReport> ReadAsync(
+    /// <returns>Also the first object that is damaged; null if none is.</returns>
+    private async Task<(VerificationReport Report, ObjectKey? Damaged)> ReadAsync(
         VerificationReport report,
-        ISharedObjects shared,
+        IEnumerable<SharedObject> objects,
         PointReader reader,
         CancellationToken cancellationToken
     )
     {
-        foreach (
-            var expected in (await shared.ListAsync(reader.Store, reader.Layout, cancellationToken))
-                .Except(_intact)
-                .ToList()
-        )
+        foreach (var expected in objects.Where(stored => !_intact.Contains(stored)))
         {
             try
             {
@@ -76,7 +75,7 @@ public sealed class SharedVerification(IReadOnlyList<ISourceModule> modules)
                 };
                 if (digest != expected.Digest)
                 {
-                    return report with { Findings = [.. report.Findings, Damaged(shared.Source, expected.Key)] };
+                    return (report, expected.Key);
                 }
                 _intact.Add(expected);
             }
@@ -90,14 +89,14 @@ public sealed class SharedVerification(IReadOnlyList<ISourceModule> modules)
                 );
             }
         }
-        return report;
+        return (report, null);
     }
 
-    private static Finding Damaged(string source, ObjectKey key) =>
+    private static Finding Damaged(string source, string application, ObjectKey key) =>
         new(
             Severity.Critical,
             $"{source}.damaged",
-            source,
+            $"{ClaimName.AllOf(application)}",
             $"{key} does not have the digest in its name",
             "replace it with the object from a copy of the store, or from an older version in the bucket"
         )

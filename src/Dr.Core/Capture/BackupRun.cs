@@ -41,6 +41,12 @@ public sealed class BackupRun(
     /// <inheritdoc cref="Manifest.Accepted"/>
     public IReadOnlyList<string> Accepted { get; init; } = [];
 
+    /// <summary>The clusters that have had this name; null to take them from the compared points.</summary>
+    public IReadOnlyList<ClusterLife>? Lives { get; init; }
+
+    /// <summary>Keeps earlier releases from pruning what the point needs. Called before the commit.</summary>
+    public Func<Manifest, CancellationToken, Task>? GuardAsync { get; init; }
+
     /// <summary>Locks what the point needs, just before the commit. Returns a finding if that failed.</summary>
     public Func<Manifest, CancellationToken, Task<Finding?>>? LockAsync { get; init; }
 
@@ -59,7 +65,13 @@ public sealed class BackupRun(
         await captures.RunAsync(sources, cancellationToken);
         var contents = await SealContentsAsync(id, captures.Captured, cancellationToken);
         var full = Shrinkage.Compare(ManifestOf(id, startedAt, captures, contents, unswept), Compared ?? recent);
+        var lives = Lives ?? ClusterLives.Of(Compared ?? recent);
+        full = full with { Lives = ClusterLives.After(lives, full.ClusterUid(), id, startedAt) };
         await RefuseIncompleteAsync(full, cancellationToken);
+        if (GuardAsync is not null)
+        {
+            await GuardAsync(full, cancellationToken);
+        }
         if (LockAsync is not null && await LockAsync(full, cancellationToken) is { } unlocked)
         {
             full = full with { Findings = [.. full.Findings, unlocked] };

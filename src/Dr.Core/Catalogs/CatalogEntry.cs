@@ -9,17 +9,19 @@ namespace Dr.Catalogs;
 /// <param name="OwnState">According to its proofs and its own objects.</param>
 public sealed record CatalogEntry(RecoveryPoint Point, PointState OwnState, IReadOnlyList<Proof> Proofs)
 {
-    // An earlier release may have proven a point that was captured in an abnormal state.
-    public PointState State =>
-        MissingShared.Count > 0 ? PointState.Suspect
-        : OwnState == PointState.Proven && Point.IsAbnormal ? PointState.Verified
-        : OwnState;
+    /// <summary>Of the point as a whole, for display. It is suspect if the data of any application is damaged.</summary>
+    public PointState State => Damage.Any() ? PointState.Suspect : ControlPlane;
 
-    /// <summary>The shared data that it needs and the store lacks. The subject of each finding is the source.</summary>
+    /// <summary>Of everything but the data of applications, which their timelines judge.</summary>
+    /// <remarks>An earlier release may have proven a point that was captured in an abnormal state.</remarks>
+    public PointState ControlPlane =>
+        OwnState == PointState.Proven && Point.IsAbnormal ? PointState.Verified : OwnState;
+
+    /// <summary>Of single applications: what the store lacks, and what a check has found and no later one has cleared.</summary>
+    public IEnumerable<Finding> Damage => MissingShared.Concat(PointStates.OpenDamage(Proofs));
+
+    /// <summary>The shared data that it needs and the store lacks, with a finding for each application.</summary>
     public IReadOnlyList<Finding> MissingShared { get; init; } = [];
-
-    /// <summary>The missing shared data may belong to other points only.</summary>
-    public bool MayBeIntact { get; init; }
 
     /// <summary>An object that it needs and that must be retrieved from an archive first; null if there is none.</summary>
     public ObjectKey? Archived { get; init; }
@@ -37,7 +39,7 @@ public sealed record CatalogEntry(RecoveryPoint Point, PointState OwnState, IRea
     public IReadOnlyList<DamagedProof> DamagedProofs { get; init; } = [];
 
     /// <summary>The proofs that checked its databases. None if it is suspect, because it then cannot be restored.</summary>
-    internal IEnumerable<Proof> DatabaseProofs =>
+    public IEnumerable<Proof> DatabaseProofs =>
         Proofs.Where(proof => proof.Databases is not null && (OwnState != PointState.Suspect));
 
     /// <summary>A damaged proof that counts as a failed check until the check is repeated; null if there is none.</summary>
@@ -46,7 +48,7 @@ public sealed record CatalogEntry(RecoveryPoint Point, PointState OwnState, IRea
     /// <summary>Whether the point itself is known to be bad, not only one of its proofs.</summary>
     internal bool HasFailed =>
         State == PointState.Suspect
-        && (!IsComplete || OpenDamage is null || PointStates.Of(Proofs) == PointState.Suspect);
+        && (LostSize > 0 || Damage.Any() || OpenDamage is null || PointStates.Of(Proofs) == PointState.Suspect);
 
     /// <summary>When separately sealed key material was last opened, according to the proofs; null if never, or if there is none.</summary>
     internal DateTimeOffset? KeysOpenedAt =>
@@ -60,13 +62,6 @@ public sealed record CatalogEntry(RecoveryPoint Point, PointState OwnState, IRea
             .Select(openings => openings.Max())
             .OrderDescending()
             .ElementAtOrDefault(1);
-
-    /// <summary>This entry for a use that needs only these sources. The shared data of others does not count.</summary>
-    public CatalogEntry For(IEnumerable<string> sources) =>
-        this with
-        {
-            MissingShared = [.. MissingShared.Where(missing => sources.Contains(missing.Subject))],
-        };
 
     // Lists are compared separately because they use reference equality.
     internal bool HasSameDocuments(CatalogEntry other) =>
@@ -84,7 +79,7 @@ public sealed record CatalogEntry(RecoveryPoint Point, PointState OwnState, IRea
     /// <summary>Why it is suspect, in a few words.</summary>
     internal string WhySuspect() =>
         LostSize > 0 ? $"{LostSize} bytes that its manifest lists are not in the store"
-        : MissingShared is [var missing, ..] ? missing.Message
+        : OwnState != PointState.Suspect && Damage.FirstOrDefault() is { } ofApplication ? ofApplication.Message
         : !HasFailed && OpenDamage is { } damage ? $"the outcome of {damage.Key} cannot be read"
         : Proofs
             .Where(proof => !proof.Passed)

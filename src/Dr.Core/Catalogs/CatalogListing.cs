@@ -1,4 +1,5 @@
 using Dr.Findings;
+using Dr.Manifests;
 using Dr.Proofs;
 
 namespace Dr.Catalogs;
@@ -24,6 +25,21 @@ public sealed record CatalogListing(
 
     /// <summary>Stored bytes of the data that the points share.</summary>
     public long SharedSize { get; init; }
+
+    /// <summary>The applications whose repository has lost data, if it is not known which of their backups need it.</summary>
+    public IReadOnlyCollection<string> WithUnattributedLoss { get; init; } = [];
+
+    /// <summary>The clusters that had this name before the present one, oldest first.</summary>
+    public IReadOnlyList<ClusterLife> Replaced { get; init; } = [];
+
+    /// <summary>The time against which things expire: when the newest point began. Nothing therefore expires while backups fail.</summary>
+    public DateTimeOffset ExpiryTime(DateTimeOffset now) =>
+        Points.FirstOrDefault(entry => entry.Point.StartedAt <= now)?.Point.StartedAt ?? DateTimeOffset.MinValue;
+
+    /// <summary>The replaced clusters whose last state is still kept.</summary>
+    /// <param name="days">For how long after their data was restored.</param>
+    public IReadOnlyList<ClusterLife> KeptClusters(int days, DateTimeOffset now) =>
+        [.. Replaced.Where(life => life.IsKeptAt(ExpiryTime(now), days))];
 
     /// <summary>When each point was completed whose own objects are not suspect.</summary>
     public IReadOnlyList<(RecoveryPointId Id, DateTimeOffset Time)> UsableSince() =>

@@ -15,12 +15,11 @@ public sealed record ChosenPoint(RecoveryPoint Point)
     /// </summary>
     public static ChosenPoint Select(string text, CatalogListing listing, IReadOnlyList<string> needed)
     {
-        listing = listing with { Points = [.. listing.Points.Select(entry => entry.For(needed))] };
         var day = PointDay.Of(text);
         var candidates = listing
             .Points.Where(entry =>
                 text == PointSelector.Latest
-                || (text == PointSelector.LatestProven && entry.State == PointState.Proven)
+                || (text == PointSelector.LatestProven && entry.ControlPlane == PointState.Proven)
                 || day?.Contains(entry) == true
             )
             .ToList();
@@ -51,7 +50,7 @@ public sealed record ChosenPoint(RecoveryPoint Point)
         var why =
             entry is null ? null
             : entry.Point.Unusable.Intersect(needed).Any() ? $"is {entry.Point.DescribeGaps()}"
-            : entry.State == PointState.Suspect ? $"did not pass its last check: {entry.WhySuspect()}"
+            : entry.ControlPlane == PointState.Suspect ? $"did not pass its last check: {entry.WhySuspect()}"
             : "is not proven";
         return why is null ? null : $"{entry!.Point.Id} {why}; name its id to restore it anyway";
     }

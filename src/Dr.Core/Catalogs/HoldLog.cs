@@ -27,6 +27,7 @@ public sealed class HoldLog(StoreLayout layout, IReadOnlyList<TrustedKey> truste
             if (
                 StoreLayout.PointOf(layout.HoldsPrefix, entry.Key) is { } id
                 && !entry.Key.ToString().EndsWith(StoreLayout.SignatureSuffix, StringComparison.Ordinal)
+                && entry.Key != layout.GuardOf(id)
                 && await ReadAsync(reader, id, entry.Key, cancellationToken) is { } hold
             )
             {

@@ -26,6 +26,9 @@ public interface ISharedObjects
     /// <summary>The objects that this point names.</summary>
     IEnumerable<ObjectKey> KeysOf(StoreLayout layout, Manifest manifest);
 
+    /// <summary>By <see cref="SharedObject.Group"/>: the applications of this point that have data in it.</summary>
+    ILookup<string, string> ApplicationsOf(Manifest manifest);
+
     /// <summary>The objects that a store must have before it gets this one, as far as that is known without a key.</summary>
     Task<IReadOnlyList<ObjectKey>> ReferencesAsync(
         IObjectReader store,
@@ -48,11 +51,13 @@ public interface ISharedObjects
 public sealed record SharedObject(ObjectKey Key, Digest Digest, string Group = "");
 
 /// <param name="Size">Stored bytes of all shared objects; 0 if none of the points needs any.</param>
-/// <param name="Missing">By point: what it lacks. The subject of each finding is the source.</param>
-public sealed record SharedStatus(long Size, IReadOnlyDictionary<RecoveryPointId, Finding> Missing)
+/// <param name="Missing">By point: what it lacks, with a finding for each application.</param>
+public sealed record SharedStatus(long Size, ILookup<RecoveryPointId, Finding> Missing)
 {
-    /// <summary>Data is lost, and it is not known which of these points need it.</summary>
-    public bool IsUnattributed { get; init; }
+    public static SharedStatus None { get; } = new(0, Array.Empty<Finding>().ToLookup(_ => default(RecoveryPointId)));
+
+    /// <inheritdoc cref="CatalogListing.WithUnattributedLoss"/>
+    public IReadOnlyCollection<string> WithUnattributedLoss { get; init; } = [];
 
     /// <summary>A shared object that must be retrieved from an archive before it can be read; null if there is none.</summary>
     public ObjectKey? Archived { get; init; }

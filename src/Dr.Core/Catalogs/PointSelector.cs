@@ -26,7 +26,7 @@ public static class PointSelector
         var chosen = text switch
         {
             Latest => listing.Points.FirstOrDefault(),
-            LatestProven => listing.Points.FirstOrDefault(entry => entry.State == PointState.Proven),
+            LatestProven => listing.Points.FirstOrDefault(entry => entry.ControlPlane == PointState.Proven),
             Previous => PreviousId(listing) is { } id ? ById(id, listing) : null,
             _ when RecoveryPointId.TryParse(text, out var id) => ById(id, listing),
             _ when PointDay.Of(text) is { } day => ByDay(text, day, listing),
@@ -65,6 +65,10 @@ public static class PointSelector
             );
     }
 
+    /// <summary>Whether the text leaves the choice of the point to Dr, unlike an id or a part of one.</summary>
+    public static bool IsRelative(string text) =>
+        text is Latest or LatestProven or Previous || PointDay.Of(text) is not null;
+
     /// <summary>The id that a date, prefix or suffix means. A prefix or suffix may also name a point that cannot be read.</summary>
     /// <param name="others">Further ids that a prefix or suffix may match.</param>
     /// <inheritdoc cref="Select" path="/exception"/>
@@ -86,7 +90,7 @@ public static class PointSelector
             RefuseBad($"the newest point{(day is null ? "" : $" of {text}")}", chosen, candidates);
         }
 
-        if (text == Previous && chosen.State == PointState.Suspect)
+        if (text == Previous && chosen.ControlPlane == PointState.Suspect)
         {
             throw new IntegrityException(
                 $"the previous point is damaged: {chosen.Point.Id} did not pass its last check: {chosen.WhySuspect()}",
@@ -149,7 +153,7 @@ public static class PointSelector
             );
         }
 
-        if (chosen.State == PointState.Suspect)
+        if (chosen.ControlPlane == PointState.Suspect)
         {
             throw new IntegrityException(
                 $"{what} is damaged: {chosen.Point.Id} did not pass its last check: {chosen.WhySuspect()}",

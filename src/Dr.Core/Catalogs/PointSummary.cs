@@ -27,6 +27,9 @@ public sealed record PointSummary(
     /// <inheritdoc cref="Manifests.RecoveryPoint.IsInterim"/>
     public bool IsInterim { get; init; }
 
+    /// <summary>It is suspect only because of the data of single applications.</summary>
+    public bool IsDamagedInPart { get; init; }
+
     /// <summary>The items that it lacks because their first capture had not ended.</summary>
     public IReadOnlyList<string> Pending { get; init; } = [];
 
@@ -45,10 +48,11 @@ public sealed record PointSummary(
             [.. point.Sources.Intersect(point.Manifest.Artifacts.Select(artifact => artifact.Name.Source))],
             point.Gaps,
             point.Missing,
-            entry.MissingShared
+            [.. entry.Damage]
         )
         {
             Archived = entry.Archived,
+            IsDamagedInPart = entry.State != entry.ControlPlane,
             IsInterim = point.IsInterim,
             Pending =
             [

@@ -18,7 +18,7 @@ internal sealed class SharedDataCheck(IObjectReader reader, StoreLayout layout, 
             var points = new List<CatalogEntry>();
             foreach (var entry in listing.Points)
             {
-                if (!status.Missing.TryGetValue(entry.Point.Id, out var missing))
+                if (!status.Missing.Contains(entry.Point.Id))
                 {
                     var isArchived = status.Archived is not null && entry.Point.Sources.Contains(shared.Source);
                     points.Add(isArchived ? entry with { Archived = status.Archived } : entry);
@@ -29,13 +29,17 @@ internal sealed class SharedDataCheck(IObjectReader reader, StoreLayout layout, 
                     points.Add(
                         entry with
                         {
-                            MissingShared = [.. entry.MissingShared, missing],
-                            MayBeIntact = status.IsUnattributed,
+                            MissingShared = [.. entry.MissingShared, .. status.Missing[entry.Point.Id]],
                         }
                     );
                 }
             }
-            listing = listing with { Points = points, SharedSize = listing.SharedSize + status.Size };
+            listing = listing with
+            {
+                Points = points,
+                SharedSize = listing.SharedSize + status.Size,
+                WithUnattributedLoss = [.. listing.WithUnattributedLoss, .. status.WithUnattributedLoss],
+            };
         }
         return listing;
     }

@@ -79,7 +79,7 @@ public sealed record CopyReport
         var id = copy.Point.Id;
         var cluster = copy.Point.Cluster;
         var checks = copy
-            .Proofs.Where(proof => !proof.Passed)
+            .Proofs.Where(proof => proof.HasFoundDamage())
             .Select(proof =>
                 proof.Level switch
                 {

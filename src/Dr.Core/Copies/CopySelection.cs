@@ -5,10 +5,10 @@ using Dr.Retention;
 namespace Dr.Copies;
 
 /// <summary>Chooses the points to copy. Pure.</summary>
-internal static class CopySelection
+public static class CopySelection
 {
     /// <summary>The points of the source that the target lacks, wholly or in part; newest first.</summary>
-    public static List<CatalogEntry> Missing(CatalogListing source, CatalogListing target)
+    internal static List<CatalogEntry> Missing(CatalogListing source, CatalogListing target)
     {
         var whole = target.Points.Where(entry => entry.LostSize == 0).Select(entry => entry.Point.Id).ToHashSet();
         return [.. source.Points.Where(entry => !whole.Contains(entry.Point.Id))];
@@ -18,7 +18,7 @@ internal static class CopySelection
     /// The ids that the target's rules would keep if it had the points of both stores. Any other point would be copied and pruned
     /// again every night.
     /// </summary>
-    /// <param name="rest">Holds and chains of segments.</param>
+    /// <param name="rest">Holds, chains of segments, and what the applications need.</param>
     public static HashSet<RecoveryPointId> Kept(
         ClusterName cluster,
         IEnumerable<CatalogEntry> both,
@@ -29,14 +29,14 @@ internal static class CopySelection
     {
         // A point that is damaged in one store only counts as the intact one.
         var points = both.GroupBy(entry => entry.Point.Id)
-            .Select(same => RetentionReader.FactsOf(same.MaxBy(entry => entry.State)!))
+            .Select(same => PointFacts.Of(same.MaxBy(entry => entry.State)!))
             .OrderByDescending(point => point.Id);
         var plan = RetentionPlanner.Plan(cluster, policy, rest with { Points = [.. points] }, now);
         return [.. plan.Decisions.Where(decision => decision.Stays).Select(decision => decision.Id)];
     }
 
     /// <summary>Whether the point failed a check in the target that it did not fail in the source.</summary>
-    public static bool HasFailedInTarget(CatalogEntry copy, CatalogEntry original) =>
+    internal static bool HasFailedInTarget(CatalogEntry copy, CatalogEntry original) =>
         copy.State == PointState.Suspect
-        && copy.Proofs.Any(proof => !proof.Passed && original.Proofs.All(other => other.At != proof.At));
+        && copy.Proofs.Any(proof => proof.HasFoundDamage() && original.Proofs.All(other => other.At != proof.At));
 }

@@ -5,7 +5,6 @@ using Dr.Findings;
 using Dr.Leases;
 using Dr.Locks;
 using Dr.Manifests;
-using Dr.Proofs;
 using Dr.Retention;
 using Dr.Runs;
 using Dr.Stores;
@@ -18,9 +17,12 @@ namespace Dr.Copies;
 /// <param name="leases">The target's. The lease keeps a prune from removing what is not committed yet.</param>
 public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, StoreLeases leases, TimeProvider clock)
 {
+    // After this time, a large upload makes way for new points and for the data of smaller applications.
+    private static readonly TimeSpan s_round = TimeSpan.FromMinutes(15);
+
     private readonly Catalog _source = new(objects.Source, objects.From, objects.Trusted);
 
-    private readonly RecordCopier _records = new(objects);
+    private readonly PruneGuard _guard = new(objects.Target, objects.To);
     private readonly OriginalCheck _originals = new(objects, clock);
 
     public IReadOnlyList<ISharedObjects> Shared { get; init; } = [];
@@ -31,7 +33,10 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
     /// <summary>Determines the points that the segments of the source start from; null if there are none.</summary>
     public SegmentRetention? Segments { get; init; }
 
-    /// <summary>The newest point that the target was seen to have; null before the first listing, or if it has none.</summary>
+    /// <summary>What the applications need of a listing of the source, under the target's policy; null if there are none.</summary>
+    public Func<CatalogListing, CancellationToken, Task<ApplicationNeeds>>? FindNeedsAsync { get; init; }
+
+    /// <summary>The newest point that the target was seen to have with all its data; null before the first listing, or if it has none.</summary>
     public RecoveryPointId? Newest { get; private set; }
 
     /// <summary>Null if points that disappear from the target are not reported.</summary>
@@ -46,15 +51,59 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
     /// <summary>Whether <see cref="Vanished"/> is known.</summary>
     public bool HasListed { get; private set; }
 
+    private PointRecords Records => field ??= new(objects, _originals, Shared);
+
     private Catalog Target => field ??= new(objects.Target, objects.To, objects.Trusted, Shared);
 
+    /// <inheritdoc cref="RunAsync(Func{Task}, CancellationToken)"/>
+    public Task<CopyReport> RunAsync(CancellationToken cancellationToken) =>
+        RunAsync(() => Task.CompletedTask, cancellationToken);
+
+    /// <summary>Copies the points, and then the data of their applications.</summary>
+    /// <param name="afterPoints">Called between the two.</param>
     /// <exception cref="StoreException">One of the stores failed.</exception>
     /// <exception cref="LeaseHeldException">Another run holds the target's lease.</exception>
-    public async Task<CopyReport> RunAsync(CancellationToken cancellationToken)
+    public async Task<CopyReport> RunAsync(Func<Task> afterPoints, CancellationToken cancellationToken)
     {
-        var target = await ListTargetAsync(cancellationToken);
-        // Listed before the shared objects, which therefore include all that these points need.
-        var source = await _source.ListAsync(cancellationToken);
+        var total = new CopyReport();
+        while (true)
+        {
+            var target = await ListTargetAsync(cancellationToken);
+            // Listed before the shared objects, which therefore include all that these points need.
+            var source = await _source.ListAsync(cancellationToken);
+            var round = await CopyPointsAsync(source, target, cancellationToken);
+            await afterPoints();
+            var (ofShared, isUnfinished) = await CopySharedAsync(cancellationToken);
+            round = round.Add(ofShared ?? new());
+            total = total.Add(round) with
+            {
+                Expired = round.Expired,
+                Findings = [.. total.Findings.Union(round.Findings)],
+            };
+            if (isUnfinished)
+            {
+                continue;
+            }
+            // What counts is what the target has now, not what was sent.
+            target = total.Points.Count > 0 || ofShared is not null ? await ListTargetAsync(cancellationToken) : target;
+            return total with
+            {
+                Findings =
+                [
+                    .. total.Findings,
+                    .. CopyReport.OfIncomplete(target, source, objects.To, TargetName),
+                    .. ArchivedObjects.Findings(target.Points.Select(entry => (entry.Point.Id, entry.Archived))),
+                ],
+            };
+        }
+    }
+
+    private async Task<CopyReport> CopyPointsAsync(
+        CatalogListing source,
+        CatalogListing target,
+        CancellationToken cancellationToken
+    )
+    {
         Unreadable =
         [
             .. source.Findings.Where(finding =>
@@ -64,35 +113,16 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
         ];
         var missing = CopySelection.Missing(source, target);
         var wanted = missing.Count == 0 ? [] : await WantedAsync(missing, source, target, cancellationToken);
-        var needsSharedData = wanted.Exists(point => point.HasSharedData) || await LacksSharedAsync(cancellationToken);
         // Records are written without a lease.
-        await using var lease =
-            wanted.Count > 0 || needsSharedData ? await leases.AcquireAsync("copy", cancellationToken) : null;
-        await using var dataLease = needsSharedData
-            ? await leases.ForSharedData().AcquireAsync("copy", cancellationToken)
-            : null;
+        await using var lease = wanted.Count > 0 ? await leases.AcquireAsync("copy", cancellationToken) : null;
         await SweepAsync(lease, cancellationToken);
-        var report = needsSharedData ? await CopySharedAsync(cancellationToken) : new CopyReport();
-        // A proof must not vouch for a point whose shared objects the target lacks.
-        var mayVouch = report.Findings.Count == 0;
-        report = report.Add(await CopyRecordsAsync(source, target, mayVouch, cancellationToken));
+        await _guard.CopyAsync(objects.Source, objects.From, cancellationToken);
+        var report = await Records.UpdateAsync(source, target, TargetName, cancellationToken);
         foreach (var point in wanted)
         {
-            report = report.Add(await TryCopyAsync(point, lease!, mayVouch, cancellationToken));
+            report = report.Add(await TryCopyAsync(point, lease!, cancellationToken));
         }
-
-        // What counts is what the target has now, not what was sent.
-        target = lease is null ? target : await ListTargetAsync(cancellationToken);
-        return report with
-        {
-            Expired = missing.Count - wanted.Count,
-            Findings =
-            [
-                .. report.Findings,
-                .. CopyReport.OfIncomplete(target, source, objects.To, TargetName),
-                .. ArchivedObjects.Findings(target.Points.Select(entry => (entry.Point.Id, entry.Archived))),
-            ],
-        };
+        return report with { Expired = missing.Count - wanted.Count };
     }
 
     private async Task<CatalogListing> ListTargetAsync(CancellationToken cancellationToken)
@@ -112,21 +142,17 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
     )
     {
         var now = clock.GetUtcNow();
+        var needs = FindNeedsAsync is null ? ApplicationNeeds.None : await FindNeedsAsync(source, cancellationToken);
+        var replaced = source.KeptClusters(policy.Deleted, now);
         var rest = new RetentionFacts([], [], [], await _source.ReadHoldsAsync(cancellationToken))
         {
-            Chains = Segments is null ? [] : await Segments.PlanAsync(_source, now, cancellationToken),
+            Needed = needs.Points,
+            Replaced = replaced,
+            Chains = Segments is null ? [] : await Segments.PlanAsync(source, needs, replaced, now, cancellationToken),
         };
         var kept = CopySelection.Kept(objects.From.Cluster, source.Points.Concat(target.Points), rest, policy, now);
         return [.. missing.Select(entry => entry.Point).Where(point => kept.Contains(point.Id))];
     }
-
-    private ValueTask<bool> LacksSharedAsync(CancellationToken cancellationToken) =>
-        Shared
-            .ToAsyncEnumerable()
-            .AnyAsync(
-                async (shared, stop) => (await new SharedCopier(objects, shared).MissingAsync(stop)).Count > 0,
-                cancellationToken
-            );
 
     // The sweep only saves space, and the target's account may lack the permission.
     private Task SweepAsync(Lease? lease, CancellationToken cancellationToken) =>
@@ -134,84 +160,37 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
             ? Task.CompletedTask
             : new UnfinishedPutsSweep(objects.Target, objects.To.Root).RunAsync(cancellationToken);
 
-    private async Task<CopyReport> CopySharedAsync(CancellationToken cancellationToken)
+    /// <returns>No report if the target lacks nothing.</returns>
+    private async Task<(CopyReport? Report, bool IsUnfinished)> CopySharedAsync(CancellationToken cancellationToken)
     {
-        var report = new CopyReport();
+        CopyReport? report = null;
         foreach (var shared in Shared)
         {
-            report = report.Add(await new SharedCopier(objects, shared).RunAsync(cancellationToken));
-        }
-
-        return report;
-    }
-
-    /// <summary>Brings the records of the points that the target already has up to date.</summary>
-    private async Task<CopyReport> CopyRecordsAsync(
-        CatalogListing source,
-        CatalogListing target,
-        bool mayVouch,
-        CancellationToken cancellationToken
-    )
-    {
-        var holds = await MissingByPointAsync(objects.From.HoldsPrefix);
-        var proofs = await MissingByPointAsync(objects.From.ProofsPrefix);
-        var findings = new List<Finding>();
-        foreach (var (copy, original) in target.Points.Join(source.Points, IdOf, IdOf, (one, other) => (one, other)))
-        {
-            await _records.CopyAsync(holds[IdOf(copy)], null, cancellationToken);
-            // A later proof of the original would hide that the copy is damaged.
-            if (CopySelection.HasFailedInTarget(copy, original))
+            if ((await new SharedCopier(objects, shared).MissingAsync(cancellationToken)).Count == 0)
             {
-                findings.Add(CopyReport.OfFailedCheck(copy, objects.Target.Description, TargetName));
                 continue;
             }
-
-            await CopyProofsAsync(
-                original.Point,
-                proofs[IdOf(copy)],
-                mayVouch && copy.LostSize == 0,
+            await using var lease = await leases.ForSharedData().AcquireAsync("copy", cancellationToken);
+            await SweepAsync(lease, cancellationToken);
+            // Listed again, because a prune of the target may have run until now.
+            var copier = new SharedCopier(objects, shared);
+            var missing = await copier.MissingAsync(cancellationToken);
+            var started = clock.GetTimestamp();
+            var copied = await copier.RunAsync(
+                missing,
+                () => clock.GetElapsedTime(started) > s_round,
                 cancellationToken
             );
+            report = (report ?? new()).Add(copied);
+            if (copier.IsUnfinished)
+            {
+                return (report, true);
+            }
         }
-
-        var drills = await _records.MissingAsync(objects.From.DrillsPrefix, cancellationToken);
-        await _records.CopyAsync(drills, null, cancellationToken);
-        return new CopyReport { Findings = findings };
-
-        static RecoveryPointId IdOf(CatalogEntry entry) => entry.Point.Id;
-
-        async Task<ILookup<RecoveryPointId?, ObjectKey>> MissingByPointAsync(string prefix) =>
-            (await _records.MissingAsync(prefix, cancellationToken)).ToLookup(key => StoreLayout.PointOf(prefix, key));
+        return (report, false);
     }
 
-    // A failed proof applies to the copy too, unless the cause is damage to the original's bytes or to its shared data.
-    private Task CopyProofsAsync(
-        RecoveryPoint point,
-        IEnumerable<ObjectKey> keys,
-        bool mayVouch,
-        CancellationToken cancellationToken
-    ) =>
-        _records.CopyAsync(
-            keys,
-            async content =>
-                Proof.Parse(content, $"a proof of {point.Id}") is var proof && proof.Passed
-                    ? mayVouch
-                    : proof.Level != ProofLevel.Stored
-                        && !IsFailureOfSharedData(proof)
-                        && await _originals.IsIntactAsync(point, cancellationToken),
-            cancellationToken
-        );
-
-    private bool IsFailureOfSharedData(Proof proof) =>
-        proof.Findings.Where(finding => finding.IsDamage).ToList() is [_, ..] damage
-        && damage.TrueForAll(finding => Shared.Any(shared => shared.Source == finding.Subject));
-
-    private async Task<CopyReport> TryCopyAsync(
-        RecoveryPoint point,
-        Lease lease,
-        bool mayVouch,
-        CancellationToken cancellationToken
-    )
+    private async Task<CopyReport> TryCopyAsync(RecoveryPoint point, Lease lease, CancellationToken cancellationToken)
     {
         if (_originals.DamageOf(point.Id) is { } known)
         {
@@ -232,7 +211,7 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
         {
             try
             {
-                return await CopyAsync(point, lease, mayVouch, cancellationToken);
+                return await CopyAsync(point, lease, cancellationToken);
             }
             catch (IntegrityException damage)
             {
@@ -251,12 +230,7 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
         }
     }
 
-    private async Task<CopyReport> CopyAsync(
-        RecoveryPoint point,
-        Lease lease,
-        bool mayVouch,
-        CancellationToken cancellationToken
-    )
+    private async Task<CopyReport> CopyAsync(RecoveryPoint point, Lease lease, CancellationToken cancellationToken)
     {
         var from = objects.From;
         var bytes = 0L;
@@ -267,15 +241,17 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
         }
 
         // Holds come before the manifest, so that no prune sees the point without them.
-        var holds = await _records.MissingAsync($"{from.HoldsPrefix}{point.Id}/", cancellationToken);
-        await _records.CopyAsync(holds, null, cancellationToken);
+        await Records.CopyHoldsAsync(point.Id, cancellationToken);
+        if (PruneGuard.IsNeededFor(point.Manifest))
+        {
+            await _guard.GuardPointsAsync(point.Id, cancellationToken);
+        }
         var locks = new PointLocks(objects.Target, objects.To, Shared, clock) { Original = (objects.Source, from) };
         var unlocked = await locks.LockAsync(point.Manifest, cancellationToken);
         await lease.RefuseLostAsync(cancellationToken);
         await objects.PutSignedAsync(from.Manifest(point.Id), manifest, cancellationToken);
-        Newest = Newest > point.Id || !mayVouch ? Newest : point.Id;
-        var proofs = await _records.MissingAsync($"{from.ProofsPrefix}{point.Id}/", cancellationToken);
-        await CopyProofsAsync(point, proofs, mayVouch, cancellationToken);
+        Newest = Newest > point.Id || point.HasSharedData ? Newest : point.Id;
+        await Records.CopyProofsAsync(point, cancellationToken);
         return new CopyReport
         {
             Points = [point.Id],

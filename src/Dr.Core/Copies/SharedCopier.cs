@@ -23,20 +23,35 @@ internal sealed class SharedCopier(ObjectCopier objects, ISharedObjects shared)
         ];
     }
 
-    /// <summary>Stops each group at its first object that is damaged or lacks what it refers to, because those after it may refer to it.</summary>
+    /// <summary>Whether the last run has stopped because its time was over.</summary>
+    public bool IsUnfinished { get; private set; }
+
+    /// <summary>
+    /// Copies the groups that lack least first. It stops each at its first object that is damaged or lacks what it refers to, because
+    /// those after it may refer to it.
+    /// </summary>
+    /// <param name="isTimeOver">Asked after each object.</param>
     /// <exception cref="StoreException">A store failed, or a prune removed an object meanwhile.</exception>
-    public async Task<CopyReport> RunAsync(CancellationToken cancellationToken)
+    public async Task<CopyReport> RunAsync(
+        List<SharedObject> missing,
+        Func<bool> isTimeOver,
+        CancellationToken cancellationToken
+    )
     {
         var report = new CopyReport();
-        foreach (var group in (await MissingAsync(cancellationToken)).GroupBy(missing => missing.Group))
+        var groups = missing.GroupBy(stored => stored.Group).OrderBy(group => group.Count());
+        foreach (var group in groups.TakeWhile(_ => !IsUnfinished))
         {
-            report = report.Add(await CopyAsync(group, cancellationToken));
+            report = report.Add(await CopyAsync(group, isTimeOver, cancellationToken));
         }
-
         return report;
     }
 
-    private async Task<CopyReport> CopyAsync(IEnumerable<SharedObject> group, CancellationToken cancellationToken)
+    private async Task<CopyReport> CopyAsync(
+        IEnumerable<SharedObject> group,
+        Func<bool> isTimeOver,
+        CancellationToken cancellationToken
+    )
     {
         var bytes = 0L;
         foreach (var (key, digest, _) in group)
@@ -50,6 +65,11 @@ internal sealed class SharedCopier(ObjectCopier objects, ISharedObjects shared)
             catch (IntegrityException damage)
             {
                 return CopyReport.Of($"{key}", damage) with { Bytes = bytes };
+            }
+            if (isTimeOver())
+            {
+                IsUnfinished = true;
+                break;
             }
         }
 

@@ -23,6 +23,18 @@ public sealed record Finding(Severity Severity, string Code, string Subject, str
     [JsonIgnore]
     public bool IsDegrading => Severity >= Severity.Warning;
 
+    /// <summary>The application that it is about; null if it is about none.</summary>
+    [JsonIgnore]
+    public string? Application => Claim?.Namespace;
+
+    /// <summary>Whether it is about all data of one application, such as its repository.</summary>
+    [JsonIgnore]
+    public bool IsOfWholeApplication => Claim?.IsAll == true;
+
+    // Other sources have subjects that only look like a claim.
+    private ClaimName? Claim =>
+        Code.Split('.')[0] is "volumes" or "continuous" or "proof" or "protection" ? ClaimName.Find(Subject) : null;
+
     public static Finding Of(Severity severity, string code, string subject, DrException error) =>
         new(severity, code, subject, error.Message, error.Hint);
 }

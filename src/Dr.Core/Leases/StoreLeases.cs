@@ -6,6 +6,9 @@ namespace Dr.Leases;
 /// <summary>Grants the lease of a cluster to one run at a time. The lease is kept in the cluster's store.</summary>
 public sealed class StoreLeases(IObjectStore store, StoreLayout layout, ILeaseHolders holders, TimeProvider clock)
 {
+    /// <summary>See <see cref="ForSharedData"/>.</summary>
+    public const string SharedScope = "shared";
+
     /// <summary>How long a lease lasts without renewal.</summary>
     internal static readonly TimeSpan Term = TimeSpan.FromMinutes(5);
 
@@ -40,7 +43,7 @@ public sealed class StoreLeases(IObjectStore store, StoreLayout layout, ILeaseHo
     public StoreLeases For(string scope) => new(store, layout with { Scope = scope }, holders, clock);
 
     /// <summary>Keeps a prune of the data that points share apart from another one, and from a copy into this store.</summary>
-    public StoreLeases ForSharedData() => For("shared");
+    public StoreLeases ForSharedData() => For(SharedScope);
 
     /// <summary>Fails as <see cref="AcquireAsync"/> would if another run holds the lease. Writes nothing.</summary>
     public async Task RequireFreeAsync(CancellationToken cancellationToken)

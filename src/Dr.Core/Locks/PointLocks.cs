@@ -51,12 +51,8 @@ public sealed class PointLocks(
                 await LockSharedAsync(locking, period, source, manifest.Id, cancellationToken);
             }
 
-            await ExtendAsync(
-                locking,
-                OwnKeys(layout, manifest, shared),
-                clock.GetUtcNow() + period + s_margin,
-                cancellationToken
-            );
+            var keys = await StoredKeysAsync(manifest, cancellationToken);
+            await ExtendAsync(locking, keys, clock.GetUtcNow() + period + s_margin, cancellationToken);
             return null;
         }
         catch (StoreException exception) when (!exception.IsTransient)
@@ -92,6 +88,21 @@ public sealed class PointLocks(
             new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken },
             async (key, stop) => await locking.ExtendLockAsync(key, until, stop)
         );
+
+    // A copy gets new shared objects after the manifest, so their locks end later anyway.
+    private async Task<IEnumerable<ObjectKey>> StoredKeysAsync(Manifest manifest, CancellationToken cancellationToken)
+    {
+        var keys = OwnKeys(layout, manifest, shared);
+        foreach (var source in Original is null ? [] : shared)
+        {
+            var stored = await store
+                .ListAsync(layout.SharedPrefix(source.Source), cancellationToken)
+                .Select(entry => entry.Key)
+                .ToListAsync(cancellationToken);
+            keys = keys.Except(source.KeysOf(layout, manifest).Except(stored));
+        }
+        return keys;
+    }
 
     private async Task LockSharedAsync(
         ILockingStore locking,

@@ -49,6 +49,20 @@ public sealed record Manifest
     /// <summary>The sources whose present state the user accepted, so that older points are no longer compared; null if there is none.</summary>
     public IReadOnlyList<string>? Accepted { get; init; }
 
+    /// <summary>The clusters that have had this name, oldest first; null in a point of an earlier release.</summary>
+    public IReadOnlyList<ClusterLife>? Lives { get; init; }
+
+    /// <inheritdoc cref="ClusterLife.Uid"/>
+    public string? ClusterUid() =>
+        Sources.Select(source => SourceFacts.ClusterUid(source.Value)).FirstOrDefault(uid => uid is not null);
+
+    /// <summary>Whether one of its findings is about the data of applications, and so says nothing about the control plane.</summary>
+    public bool IsOfApplications(Finding finding)
+    {
+        var source = finding.Code == Codes.Point.Shrunk ? finding.Subject : finding.Code.Split('.')[0];
+        return SourceFacts.IsOfApplications(Sources[source]);
+    }
+
     /// <summary>Whether the capture had warnings. The point can still be restored.</summary>
     public bool IsDegraded() => Findings.Any(finding => finding.IsDegrading);
 

@@ -39,7 +39,13 @@ public sealed class RecoveryPoint
             .Sources.Select(source => (source.Key, Moment: SourceFacts.Moment(source.Value, manifest.StartedAt)))
             .Where(source => source.Moment != manifest.StartedAt)
             .ToArray();
-        IsAbnormal = manifest.Findings.Any(finding => PointGaps.AbnormalSource(finding) is not null);
+        var ofControlPlane = manifest.Findings.Where(finding => !manifest.IsOfApplications(finding)).ToList();
+        IsAbnormal = ofControlPlane.Exists(finding => PointGaps.AbnormalSource(finding) is not null);
+        IsControlPlaneDegraded = ofControlPlane.Exists(finding => finding.IsDegrading);
+        ControlPlaneGaps = Missing.Union(ofControlPlane.Select(PointGaps.IncompleteSource).OfType<string>()).ToArray();
+        DueAt = manifest.Sources.Min(source => SourceFacts.DueAt(source.Value)) ?? manifest.StartedAt;
+        ClusterUid = manifest.ClusterUid() is { } uid ? string.Intern(uid) : null;
+        Lives = manifest.Lives?.ToArray();
         var fileSizes = manifest.Sources.Select(source => SourceFacts.FilesSize(source.Value)).OfType<long>().ToList();
         (HasSharedData, FilesSize) = (fileSizes.Count > 0, fileSizes.Sum());
         ManifestDigest = Digest.Of(signed);
@@ -68,7 +74,22 @@ public sealed class RecoveryPoint
     /// <summary>Bytes of its sealed objects and its files.</summary>
     public long Size => StoredSize + FilesSize;
 
-    /// <summary>A source was in an abnormal state. Such a point is never proven.</summary>
+    /// <inheritdoc cref="ClusterLife.Uid"/>
+    public string? ClusterUid { get; }
+
+    /// <inheritdoc cref="Manifest.Lives"/>
+    public IReadOnlyList<ClusterLife>? Lives { get; }
+
+    /// <summary>When the backup was due. The applications were captured from then on.</summary>
+    public DateTimeOffset DueAt { get; }
+
+    /// <summary>Whether it has a warning that is not about the data of applications.</summary>
+    public bool IsControlPlaneDegraded { get; }
+
+    /// <summary>The <see cref="Gaps"/> that are not those of single applications.</summary>
+    public IReadOnlyList<string> ControlPlaneGaps { get; }
+
+    /// <summary>A source of the control plane was in an abnormal state. Such a point is never proven.</summary>
     public bool IsAbnormal { get; }
 
     /// <inheritdoc cref="Manifest.IsDegraded"/>

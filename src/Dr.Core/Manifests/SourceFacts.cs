@@ -19,6 +19,20 @@ public static class SourceFacts
             ? size
             : null;
 
+    /// <summary>Whether it is the source that has the data of applications, even if it has none at present.</summary>
+    public static bool IsOfApplications(JsonNode? facts) => (facts as JsonObject)?["snapshots"] is JsonArray;
+
+    /// <summary>A source that talks to an API server has <c>clusterUid</c>; null if it is absent.</summary>
+    public static string? ClusterUid(JsonNode? facts) =>
+        (facts as JsonObject)?["clusterUid"] is JsonValue value && value.TryGetValue<string>(out var uid) ? uid : null;
+
+    /// <summary><c>captures.since</c> is when the backup of the applications was due; null if it is absent.</summary>
+    public static DateTimeOffset? DueAt(JsonNode? facts) =>
+        ((facts as JsonObject)?["captures"] as JsonObject)?["since"] is JsonValue value
+        && value.TryGetValue<DateTimeOffset>(out var time)
+            ? time
+            : null;
+
     /// <summary>Files are captured apart from the point. <c>oldestCapture</c> is when the oldest ones were; null if it is absent.</summary>
     public static DateTimeOffset? FilesCapturedAt(JsonNode? facts) =>
         (facts as JsonObject)?["oldestCapture"] is JsonValue value && value.TryGetValue<DateTimeOffset>(out var time)

@@ -80,6 +80,13 @@ public sealed class DatabaseHistory
         where result.Proof.Id == point && result.Row.State == SourceProofState.Failed
         select StatusOf(result.Row);
 
+    /// <summary>The same, and those of the point that have not had their turn since they failed in an earlier one.</summary>
+    public IEnumerable<string> DamagedIn(RecoveryPointId point) =>
+        from row in _proofs.Find(proof => proof.Id == point)?.Databases ?? []
+        let result = ResultsOf(row.Source).FirstOrDefault(result => result.Proof.Id <= point)
+        where result.Row?.State == SourceProofState.Failed
+        select row.Source;
+
     private static DatabaseCheckTime? CheckOf(Proof? proof) => proof is null ? null : new(proof.Id, proof.At);
 
     // For each point, the last check in which the engine came to a result.

@@ -1,3 +1,5 @@
+using Dr.Findings;
+
 namespace Dr.Proofs;
 
 /// <summary>The rule by which proofs become a state. Pure.</summary>
@@ -19,6 +21,17 @@ public static class PointStates
             : opened == true ? PointState.Verified
             : PointState.Stored;
     }
+
+    /// <summary>The damage that checks have found in the data of single applications, by the same rule.</summary>
+    public static IEnumerable<Finding> OpenDamage(IReadOnlyList<Proof> proofs) =>
+        from proof in proofs
+        from finding in proof.Findings
+        where finding is { IsDamage: true, IsOfWholeApplication: true }
+        where
+            !proofs.Any(later =>
+                later.At > proof.At && Covers(later.Level, proof.Level) && later.HasPassed(finding.Application!)
+            )
+        select finding;
 
     /// <summary>Whether a check at one level repeats the check at another.</summary>
     internal static bool Covers(ProofLevel check, ProofLevel level) =>

@@ -22,6 +22,7 @@ public sealed record Proof
 
     public required ProofLevel Level { get; init; }
 
+    /// <summary>For the control plane. The findings name the applications that have not passed.</summary>
     public required bool Passed { get; init; }
 
     public required DateTimeOffset At { get; init; }
@@ -41,6 +42,17 @@ public sealed record Proof
 
     /// <summary>One row for each database of the point. Null if the check did not look for databases.</summary>
     public IReadOnlyList<ProofRow>? Databases { get; init; }
+
+    /// <summary>In the control plane, or in the data of any application.</summary>
+    public bool HasFoundDamage() =>
+        !Passed || Findings.Any(finding => finding is { IsDamage: true, IsOfWholeApplication: true });
+
+    /// <summary>Whether the check has passed for the data of an application. Its databases have rows of their own.</summary>
+    public bool HasPassed(string application) =>
+        Passed
+        && !Findings.Any(finding =>
+            finding is { IsDegrading: true, IsOfWholeApplication: true } && finding.Application == application
+        );
 
     /// <exception cref="Errors.DrException">See <see cref="DocumentFormat.Parse{T}"/>.</exception>
     public static Proof Parse(ReadOnlySpan<byte> bytes, string what) =>

@@ -53,6 +53,7 @@ public sealed record ProofOutcome(bool? Passed, ErrorCode? Code, string Headline
         row.State switch
         {
             SourceProofState.Failed when row.PartOf is not null => $"{row.Source} is DAMAGED",
+            SourceProofState.Abnormal when ClaimName.Of(row.Source).IsAll => $"{row.Source} is NOT proven",
             SourceProofState.Abnormal when row.PartOf is not null => $"{row.Source} may NOT be usable",
             SourceProofState.OnlyRead => $"{row.Source} only read",
             SourceProofState.Empty => $"{row.Source} empty",

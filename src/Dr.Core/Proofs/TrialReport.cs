@@ -9,7 +9,7 @@ namespace Dr.Proofs;
 /// <summary>The result of a test restore of a point.</summary>
 public sealed record TrialReport
 {
-    /// <summary>True if all data of the point was tested and matches the capture, false if it differs, null if that is unknown.</summary>
+    /// <summary>True if the point was tested and matches the capture, false if it differs, null if that is unknown. Applications have rows of their own.</summary>
     public required bool? Passed { get; init; }
 
     /// <summary>One for each source, and one for each of its databases. Empty if the restore stopped because it found damage.</summary>
@@ -52,8 +52,17 @@ public sealed record TrialReport
     public ErrorCode? Outcome => OutcomeWith(changes: null).Code;
 
     /// <param name="changes">The result for the changes before the point.</param>
-    public ProofOutcome OutcomeWith(ErrorCode? changes) =>
-        ProofOutcome.Of(Rows, Passed is false, changes, OutcomeFindings().Any(finding => finding.IsDegrading));
+    public ProofOutcome OutcomeWith(ErrorCode? changes)
+    {
+        var findings = OutcomeFindings().ToList();
+        var outcome = ProofOutcome.Of(Rows, Passed is false, changes, findings.Exists(finding => finding.IsDegrading));
+        return findings.Exists(finding => finding is { IsDamage: true, IsOfWholeApplication: true })
+            ? outcome with
+            {
+                Code = ErrorCode.Damaged,
+            }
+            : outcome;
+    }
 }
 
 /// <summary>A part of a point that was tested.</summary>

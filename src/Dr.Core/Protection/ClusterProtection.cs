@@ -1,6 +1,7 @@
 using Dr.Catalogs;
 using Dr.Drills;
 using Dr.Findings;
+using Dr.Manifests;
 using Dr.Proofs;
 
 namespace Dr.Protection;
@@ -34,23 +35,33 @@ public sealed record ClusterProtection
         Listing.Points.Where(entry => entry.Point.StartedAt <= At + ClockSkew.Tolerated);
 
     /// <summary>The basis of the measured RPO; null if no point in <see cref="Past"/> is proven.</summary>
-    public CatalogEntry? NewestProven => Past.FirstOrDefault(entry => entry.State == PointState.Proven);
+    public CatalogEntry? NewestProven => Past.FirstOrDefault(entry => entry.ControlPlane == PointState.Proven);
 
     /// <summary>The measured RPO: what would be lost if the site burned down now.</summary>
     public TimeSpan? ProvenAge => At - OldestSource?.Since;
 
     /// <summary>
-    /// When the oldest data that a restore would use were captured. The source is null unless the newest proven point has a gap.
-    /// A source that no proven point holds completely counts from the oldest point.
+    /// When the oldest data that a restore would use were captured, of the control plane or of any application. The source is null
+    /// unless the newest proven point has a gap. A source that no proven point holds completely counts from the oldest point.
     /// </summary>
     public (string? Source, DateTimeOffset Since)? OldestSource =>
         NewestProven?.Point is { } newest
             ? newest
-                .Gaps.Select(source => (Source: (string?)source, Since: ProvenCopyOf(source)))
-                .Append(
-                    (null, newest.FilesCapturedAt is { } files && files < newest.StartedAt ? files : newest.StartedAt)
+                .Gaps.Select(source => (Source: (string?)source, Since: ProvenCopyOf(source, point => point.Gaps)))
+                .Append((Source: null, Since: new[] { newest.FilesCapturedAt, newest.StartedAt }.Min()!.Value))
+                .Concat(Applications.Select(application => (Source: (string?)null, Since: application.ProvenAsOf)))
+                .MinBy(source => source.Since)
+            : null;
+
+    /// <summary>The same without the state of single applications.</summary>
+    internal (string? Source, DateTimeOffset Since)? OldestOfControlPlane =>
+        NewestProven?.Point is { } newest
+            ? newest
+                .ControlPlaneGaps.Select(source =>
+                    (Source: (string?)source, Since: ProvenCopyOf(source, point => point.ControlPlaneGaps))
                 )
-                .MinBy(source => source.Item2)
+                .Append((Source: null, Since: newest.StartedAt))
+                .MinBy(source => source.Since)
             : null;
 
     /// <summary>The predicted RTO; null if no restore was timed yet. See <see cref="RecoveryPrediction"/>.</summary>
@@ -66,6 +77,9 @@ public sealed record ClusterProtection
 
     /// <summary>The same for each application.</summary>
     public IReadOnlyList<StoredApplication> Applications { get; init; } = [];
+
+    /// <summary>Of deleted claims and replaced clusters, newest first.</summary>
+    public IReadOnlyList<KeptState> Kept { get; init; } = [];
 
     /// <summary>The highest severity; null if there are no findings.</summary>
     public Severity? Worst => Findings.Count > 0 ? Findings[0].Severity : null;
@@ -104,6 +118,25 @@ public sealed record ClusterProtection
             Findings = [.. findings.OfType<Finding>().Concat(Findings).OrderByDescending(finding => finding.Severity)],
         };
 
+    /// <summary>Adds the applications, and the findings about each.</summary>
+    /// <param name="source">The one that has their data.</param>
+    public ClusterProtection WithApplications(string source, IReadOnlyList<StoredApplication> applications) =>
+        WithNew(applications.SelectMany(application => ApplicationRules.Evaluate(this, source, application))) with
+        {
+            Applications = applications,
+        };
+
+    /// <summary>Adds the warnings whose code and subject it does not have yet.</summary>
+    public ClusterProtection WithNew(IEnumerable<Finding> findings) =>
+        With(
+            findings
+                .Where(finding => finding.IsDegrading)
+                .ExceptBy(
+                    Findings.Select(known => (known.Code, known.Subject)),
+                    finding => (finding.Code, finding.Subject)
+                )
+        );
+
     /// <summary>Adds the replay of the databases' logs to the prediction, and judges the objective again.</summary>
     public ClusterProtection WithLogs(long bytes)
     {
@@ -141,12 +174,12 @@ public sealed record ClusterProtection
             ],
         };
 
-    private DateTimeOffset ProvenCopyOf(string source) =>
+    private DateTimeOffset ProvenCopyOf(string source, Func<RecoveryPoint, IReadOnlyList<string>> gapsOf) =>
         (
             Past.FirstOrDefault(entry =>
-                entry.State == PointState.Proven
+                entry.ControlPlane == PointState.Proven
                 && entry.Point.Sources.Contains(source)
-                && !entry.Point.Gaps.Contains(source)
+                && !gapsOf(entry.Point).Contains(source)
             ) ?? Past.Last()
         )
             .Point

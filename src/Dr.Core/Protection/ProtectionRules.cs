@@ -19,6 +19,8 @@ internal static class ProtectionRules
                 .. RecoveryTime(seen),
                 .. NewestPoint(seen),
                 .. OlderPoints(seen),
+                .. OfNoApplication(seen.Newest.Point),
+                .. ApplicationDamage(seen),
                 .. ArchivedObjects.Findings(seen.Listing.Points.Select(entry => (entry.Point.Id, entry.Archived))),
                 .. LastProof(seen),
                 .. seen.Listing.DatabaseHistory().Damage,
@@ -30,7 +32,7 @@ internal static class ProtectionRules
     // Like damage of an older point, this does not keep a restore from using a newer one.
     private static IEnumerable<Finding> Unreadable(ClusterProtection seen)
     {
-        var usable = seen.Past.FirstOrDefault(entry => entry.State != PointState.Suspect)?.Point.Id;
+        var usable = seen.Past.FirstOrDefault(entry => entry.ControlPlane != PointState.Suspect)?.Point.Id;
         return seen.Listing.Findings.Select(finding =>
             finding.Code == Codes.Point.Unreadable && RecoveryPointId.Parse(finding.Subject) < usable
                 ? finding with
@@ -54,7 +56,10 @@ internal static class ProtectionRules
     {
         // If nothing is proven yet, the age counts from the oldest point, so that a new installation is not late on its first day.
         var oldest = seen.Past.LastOrDefault()?.Point.StartedAt;
-        if ((seen.ProvenAge ?? seen.At - oldest) is not { } age || age <= seen.Objective.RecoveryPoint)
+        if (
+            seen.At - (seen.OldestOfControlPlane?.Since ?? oldest) is not { } age
+            || age <= seen.Objective.RecoveryPoint
+        )
         {
             yield break;
         }
@@ -62,16 +67,15 @@ internal static class ProtectionRules
         // If there is no new point either, there is nothing to prove. The usual cause is a forgotten pause.
         var isCaptureLate = seen.At - seen.Past.First().Point.StartedAt > seen.Objective.RecoveryPoint;
         var text =
-            seen.OldestSource?.Source is { } source ? $"no complete copy of {source} was proven in {Hours(age)}"
-            : seen.NewestProven is { } proven
-                ? $"the {(proven.Point.FilesCapturedAt < proven.Point.StartedAt ? "oldest volume in the " : "")}newest proven point, {proven.Point.Id}, is {Hours(age)} old"
+            seen.OldestOfControlPlane?.Source is { } source ? $"no complete copy of {source} was proven in {Hours(age)}"
+            : seen.NewestProven is { } proven ? $"the newest proven point, {proven.Point.Id}, is {Hours(age)} old"
             : $"no point was proven in {Hours(age)}";
         yield return new Finding(
             Severity.Critical,
             Codes.Protection.RpoMissed,
             seen.Cluster.ToString(),
             $"{text}; the objective is at most {Hours(seen.Objective.RecoveryPoint)}",
-            isCaptureLate || seen.OldestSource?.Source is not null
+            isCaptureLate || seen.OldestOfControlPlane?.Source is not null
                 ? $"check on the dr-service page whether the cluster is paused; if not, run `dr-service backup {seen.Cluster}` and check its output"
                 : $"find out why the last proof failed or did not run: `dr-service prove {seen.Cluster}`"
         );
@@ -96,7 +100,7 @@ internal static class ProtectionRules
     private static IEnumerable<Finding> NewestPoint(ClusterProtection seen)
     {
         var newest = seen.Newest!;
-        if (newest.State == PointState.Suspect)
+        if (newest.ControlPlane == PointState.Suspect)
         {
             yield return new Finding(
                 Severity.Critical,
@@ -107,10 +111,12 @@ internal static class ProtectionRules
             );
         }
 
-        if (newest.Point.DescribeGaps() is { } gaps)
+        if (PointGaps.Describe(newest.Point.ControlPlaneGaps, newest.Point.Missing) is { } gaps)
         {
-            var causes = newest
-                .Point.Manifest.Findings.Where(finding =>
+            var manifest = newest.Point.Manifest;
+            var causes = manifest
+                .Findings.Where(finding => !manifest.IsOfApplications(finding))
+                .Where(finding =>
                     finding.Code == Codes.Point.SourceMissing || PointGaps.IncompleteSource(finding) is not null
                 )
                 .DistinctBy(finding => PointGaps.IncompleteSource(finding) ?? finding.Subject)
@@ -124,7 +130,7 @@ internal static class ProtectionRules
             );
         }
 
-        if (newest.Point.IsDegraded)
+        if (newest.Point.IsControlPlaneDegraded)
         {
             yield return new Finding(
                 Severity.Warning,
@@ -140,7 +146,7 @@ internal static class ProtectionRules
     private static IEnumerable<Finding> OlderPoints(ClusterProtection seen) =>
         seen
             .Listing.Points.Skip(1)
-            .Where(entry => entry.State == PointState.Suspect)
+            .Where(entry => entry.ControlPlane == PointState.Suspect)
             .Select(entry => new Finding(
                 Severity.Warning,
                 Codes.Point.Damaged,
@@ -149,11 +155,43 @@ internal static class ProtectionRules
                 $"for details, run `dr-restore verify {entry.Point.Id} --cluster {seen.Cluster} --depth opened`"
             ));
 
+    // The warnings about the data of applications that have no single one as their subject.
+    private static IEnumerable<Finding> OfNoApplication(RecoveryPoint newest) =>
+        newest.IsDegraded
+            ? newest.Manifest.Findings.Where(finding =>
+                finding is { IsDegrading: true, Application: null } && newest.Manifest.IsOfApplications(finding)
+            )
+            : [];
+
+    // One for each application. As for the control plane, only damage in the newest point is urgent.
+    private static IEnumerable<Finding> ApplicationDamage(ClusterProtection seen) =>
+        seen
+            .Listing.Points.SelectMany(
+                entry => entry.Damage,
+                (entry, damage) =>
+                    entry == seen.Newest
+                        ? damage
+                        : damage with
+                        {
+                            Severity = Severity.Warning,
+                            Message = $"{entry.Point.Id} cannot restore {damage.Application}: {damage.Message}",
+                            IsDamage = false,
+                        }
+            )
+            .DistinctBy(finding => finding.Subject);
+
     // A point can restore exactly as captured and still lack something that is needed, such as the key of its Secrets.
     private static IEnumerable<Finding> LastProof(ClusterProtection seen) =>
         seen.NewestProven?.Proofs.Where(proof => proof is { Level: ProofLevel.Proven, Passed: true })
             .MaxBy(proof => proof.At)
-            ?.Findings.Where(finding => finding.IsDegrading && finding.Code != Codes.Proof.DatabaseDamaged)
+            ?.Findings.Where(finding =>
+                finding is { IsDegrading: true, IsDamage: false } && finding.Code != Codes.Proof.DatabaseDamaged
+            )
+            // What the backup of an application has reported may be outdated by its next one.
+            .Where(finding =>
+                finding.Application is null
+                || (PointGaps.AbnormalSource(finding) is null && !PointGaps.IsInconsistency(finding))
+            )
         ?? [];
 
     private static IEnumerable<Finding> Unchecked(ClusterProtection seen)
@@ -173,7 +211,7 @@ internal static class ProtectionRules
 
     private static bool IsChecked(CatalogEntry entry) => entry.Proofs.Any(proof => proof.Level >= ProofLevel.Opened);
 
-    private static string Hours(TimeSpan time) =>
+    internal static string Hours(TimeSpan time) =>
         time < TimeSpan.FromHours(2)
             ? string.Create(CultureInfo.InvariantCulture, $"{time.TotalMinutes:0} minutes")
             : string.Create(CultureInfo.InvariantCulture, $"{time.TotalHours:0} hours");

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Dr.Findings;
 using Dr.Proofs;
 
@@ -15,19 +16,14 @@ public sealed record StoredApplication(
     /// <summary>It was backed up after the point, which therefore does not have these findings.</summary>
     public bool IsAfterPoint { get; init; }
 
-    /// <summary>When the newest proven point was proven; null unless it has all these claims.</summary>
+    /// <summary>When its newest proven backup was proven; null unless that has all these claims.</summary>
     public DateTimeOffset? ProvenAt { get; init; }
 
-    /// <summary>The application in the name of a claim or a database; null for any other name.</summary>
-    public static string? NameIn(string item) =>
-        item.Split('/', 2) is [[_, ..] name, _] && !name.AsSpan().ContainsAny(":. ") ? name : null;
+    /// <summary>The age of the oldest claim in its newest complete backup. Without one: when it was first seen.</summary>
+    public DateTimeOffset CompleteAsOf { get; init; }
 
-    /// <summary>The application that a finding is about; null if it is about none.</summary>
-    public static string? NameIn(Finding finding) =>
-        finding.Code.Split('.')[0] is "volumes" or "continuous"
-        || finding.Code is Codes.Proof.DatabaseDamaged or Codes.Proof.DatabaseUnchecked
-            ? NameIn(finding.Subject)
-            : null;
+    /// <summary>The same for its newest complete backup that is proven.</summary>
+    public DateTimeOffset ProvenAsOf { get; init; }
 }
 
 /// <param name="Name"><c>NAMESPACE/CLAIM</c>.</param>
@@ -49,4 +45,9 @@ public sealed record ApplicationBackup(
     string Kind,
     long Bytes,
     string? Problem
-);
+)
+{
+    /// <summary>The problem is only that the objects of that moment are not stored. Its files can be restored.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasOnlyFiles { get; init; }
+}

@@ -17,16 +17,28 @@ internal sealed record PeriodRule(string Adverb, string Noun, int Count, Func<Da
         }.Where(rule => rule.Count > 0);
 
     public IEnumerable<Verdict> Evaluate(IEnumerable<PointFacts> points, TimeZoneInfo timeZone) =>
-        points
-            .GroupBy(point => FirstDayOf(DayOf(point.StartedAt, timeZone)))
-            .OrderByDescending(period => period.Key)
-            .SelectMany((period, index) => Evaluate([.. period], index + 1));
+        PeriodsOf(points, timeZone).SelectMany((period, index) => Evaluate(period, index + 1));
+
+    public IEnumerable<KeptPeriod> Kept(IEnumerable<PointFacts> points, TimeZoneInfo timeZone) =>
+        PeriodsOf(points, timeZone)
+            .Take(Count)
+            .Select(period => new KeptPeriod(Noun, BestOf(period).Id, period.Select(point => point.Id).ToHashSet()));
 
     // The best point represents its period, the newest if several are equal. Removing any other point does not change this choice,
     // so a prune can be interrupted anywhere and run again.
-    private IEnumerable<Verdict> Evaluate(IReadOnlyList<PointFacts> period, int number)
+    private static PointFacts BestOf(List<PointFacts> period) =>
+        period.MaxBy(point => (point.State, !point.IsDegraded, point.Id))!;
+
+    /// <returns>Newest first.</returns>
+    private IEnumerable<List<PointFacts>> PeriodsOf(IEnumerable<PointFacts> points, TimeZoneInfo timeZone) =>
+        points
+            .GroupBy(point => FirstDayOf(DayOf(point.StartedAt, timeZone)))
+            .OrderByDescending(period => period.Key)
+            .Select(period => period.ToList());
+
+    private IEnumerable<Verdict> Evaluate(List<PointFacts> period, int number)
     {
-        var best = period.MaxBy(point => (point.State, !point.IsDegraded, point.Id))!;
+        var best = BestOf(period);
         return period.Select(point =>
             number > Count ? new Verdict(point.Id, false, $"older than the newest {Count} {Noun}s")
             : point == best ? new Verdict(point.Id, true, $"{Adverb} {number} of {Count}")

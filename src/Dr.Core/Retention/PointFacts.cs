@@ -1,3 +1,4 @@
+using Dr.Catalogs;
 using Dr.Manifests;
 using Dr.Proofs;
 
@@ -37,14 +38,37 @@ public sealed record PointFacts(
     /// <inheritdoc cref="RecoveryPoint.Keeps"/>
     public IReadOnlyList<PointReference> Keeps { get; init; } = [];
 
-    /// <inheritdoc cref="Catalogs.CatalogEntry.DatabaseProofs"/>
-    public IReadOnlyList<Proof> DatabaseProofs { get; init; } = [];
-
     /// <inheritdoc cref="RecoveryPoint.IsInterim"/>
     public bool IsInterim { get; init; }
 
-    public bool LacksSharedData { get; init; }
+    /// <summary>The data of an application is damaged. The plan shows that, and the rules ignore it.</summary>
+    public bool IsDamagedInPart { get; init; }
 
-    /// <inheritdoc cref="Catalogs.CatalogEntry.MayBeIntact"/>
-    public bool MayBeIntact { get; init; }
+    /// <summary>The facts of its control plane.</summary>
+    public static PointFacts Of(CatalogEntry entry)
+    {
+        var point = entry.Point;
+        // An earlier release chose among its points by their worst part, and an upgrade must keep what it chose.
+        var isJudgedWhole = point.Lives is null;
+        var gaps = isJudgedWhole ? point.Gaps : point.ControlPlaneGaps;
+        return new(
+            point.Id,
+            point.StartedAt,
+            entry.ControlPlane,
+            point.StoredSize - entry.LostSize,
+            isJudgedWhole ? point.IsDegraded || !entry.IsComplete : point.IsControlPlaneDegraded,
+            entry.LostSize,
+            entry.KeysOpenedAt is not null,
+            entry.SecondOpenedAt is not null
+        )
+        {
+            Sources = point.Sources,
+            Missing = point.Missing,
+            Incomplete = [.. gaps.Except(point.Missing).Union(point.Shrunk.Select(state => state.Source))],
+            Shrunk = point.Shrunk,
+            Keeps = point.Keeps,
+            IsInterim = point.IsInterim,
+            IsDamagedInPart = entry.Damage.Any(),
+        };
+    }
 }

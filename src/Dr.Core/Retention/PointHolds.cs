@@ -1,5 +1,6 @@
 using Dr.Catalogs;
 using Dr.Errors;
+using Dr.Json;
 using Dr.Leases;
 using Dr.Manifests;
 using Dr.Signing;
@@ -67,6 +68,40 @@ public sealed class PointHolds(
         var after = held.Max(hold => hold.At).AddMilliseconds(1);
         await AppendAsync(id, because, who, released: true, after, cancellationToken);
         return held;
+    }
+
+    /// <summary>Gives up the last state of a replaced cluster.</summary>
+    /// <param name="id">One of its points.</param>
+    /// <returns>Null if the point is not of such a cluster, or if it has a hold. The user releases that first.</returns>
+    public async Task<ClusterLife?> ReleaseClusterAsync(
+        RecoveryPointId id,
+        string because,
+        string who,
+        CancellationToken cancellationToken
+    )
+    {
+        if ((await _book.ReadAsync(store, cancellationToken)).Contains(id))
+        {
+            return null;
+        }
+        var listing = await _catalog.ListAsync(cancellationToken);
+        var uid = listing.Points.FirstOrDefault(entry => entry.Point.Id == id)?.Point.ClusterUid;
+        var life = listing.Replaced.FirstOrDefault(life =>
+            life.ReleasedAt is null && (life.LastPoint == id || life.Uid == uid)
+        );
+        if (life is null)
+        {
+            return null;
+        }
+        var at = new[] { clock.GetUtcNow(), life.ReplacedAt!.Value }.Max();
+        await SignedDocuments.CommitAsync(
+            store,
+            layout.Hold(listing.Points[0].Point.Id, at, ClusterRelease.Word),
+            DrJson.ToBytes(new ClusterRelease(layout.Cluster, life.Uid, because, who, at)),
+            signingKey,
+            cancellationToken
+        );
+        return life with { ReleasedAt = at };
     }
 
     private async Task<Hold> AppendAsync(

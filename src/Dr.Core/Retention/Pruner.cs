@@ -27,12 +27,12 @@ public sealed class Pruner(
 
     /// <summary>Decides which points to keep and remove. Writes nothing.</summary>
     public async Task<PrunePlan> PlanAsync(CancellationToken cancellationToken) =>
-        await PlanAsync(await ReadAsync(cancellationToken), clock.GetUtcNow(), cancellationToken);
+        await PlanAsync((await ReadAsync(cancellationToken)).Facts, clock.GetUtcNow(), cancellationToken);
 
     /// <summary>The plan for an earlier time, over the points that still exist. What it removes is overdue since then.</summary>
     public async Task<PrunePlan> PlanAsync(DateTimeOffset at, CancellationToken cancellationToken)
     {
-        var facts = await ReadAsync(cancellationToken);
+        var (facts, _) = await ReadAsync(cancellationToken);
         // A release, or a newer proven point, makes an old point removable only from that time on.
         var then = facts with
         {
@@ -63,7 +63,7 @@ public sealed class Pruner(
     private async Task<PruneReport> RemovePointsAsync(Func<PrunePlan, int> atMost, CancellationToken cancellationToken)
     {
         await using var lease = await PruneLease.AcquireAsync(leases, store, catalog.Layout, cancellationToken);
-        var facts = await ReadAsync(cancellationToken);
+        var (facts, listing) = await ReadAsync(cancellationToken);
         var plan = await PlanAsync(facts, clock.GetUtcNow(), cancellationToken);
         var most = atMost(plan);
         var removed = new List<PruneDecision>();
@@ -98,7 +98,7 @@ public sealed class Pruner(
         var held = await lease.RequireAsync(cancellationToken);
         foreach (var data in Shared)
         {
-            refused.AddRange(await data.ExpireAsync(policy, held, cancellationToken));
+            refused.AddRange(await data.ExpireAsync(listing, held, cancellationToken));
         }
 
         if (removed.Count > 0)
@@ -121,23 +121,17 @@ public sealed class Pruner(
         };
     }
 
-    private async Task<RetentionFacts> ReadAsync(CancellationToken cancellationToken)
+    private async Task<(RetentionFacts Facts, CatalogListing Listing)> ReadAsync(CancellationToken cancellationToken)
     {
-        var facts = await new RetentionReader(store, catalog).ReadAsync(cancellationToken);
-        foreach (var data in Shared)
-        {
-            facts = facts with
-            {
-                Bases = [.. facts.Bases, .. await data.FindBasesAsync(policy, catalog, cancellationToken)],
-            };
-        }
-
-        return Segments is null
-            ? facts
-            : facts with
-            {
-                Chains = await Segments.PlanAsync(catalog, clock.GetUtcNow(), cancellationToken),
-            };
+        await new PruneGuard(store, catalog.Layout).RequireKnownRulesAsync(cancellationToken);
+        var (facts, listing) = await new RetentionReader(store, catalog).ReadAsync(cancellationToken);
+        var needs = ApplicationNeeds.Join(
+            await Task.WhenAll(Shared.Select(data => data.FindNeedsAsync(policy, listing, cancellationToken)))
+        );
+        var now = clock.GetUtcNow();
+        var replaced = listing.KeptClusters(policy.Deleted, now);
+        var chains = Segments is null ? [] : await Segments.PlanAsync(listing, needs, replaced, now, cancellationToken);
+        return (facts with { Needed = needs.Points, Replaced = replaced, Chains = chains }, listing);
     }
 
     private async Task<PrunePlan> PlanAsync(

@@ -19,10 +19,17 @@ public sealed record RetentionFacts(
     /// <summary>What happens to each chain of segments.</summary>
     public IReadOnlyList<ChainDecision> Chains { get; init; } = [];
 
-    /// <inheritdoc cref="ISharedData.FindBasesAsync"/>
-    public IReadOnlyList<PointReference> Bases { get; init; } = [];
+    /// <summary>The points that applications need.</summary>
+    public IReadOnlyList<PointReference> Needed { get; init; } = [];
+
+    /// <summary>The replaced clusters whose last state is kept.</summary>
+    public IReadOnlyList<ClusterLife> Replaced { get; init; } = [];
 
     /// <summary>Until when the store refuses deletion. Queried only for ids that would otherwise be removed.</summary>
     public IReadOnlyDictionary<RecoveryPointId, DateTimeOffset> Locks { get; init; } =
         new Dictionary<RecoveryPointId, DateTimeOffset>();
+
+    /// <summary>A missing proof may mark its point as damaged or proven. Like all points with findings, that point is kept and not counted.</summary>
+    public static IReadOnlyList<PointFacts> PointsIn(CatalogListing listing) =>
+        [.. listing.Points.Where(entry => entry is { Refusal: null, OpenDamage: null }).Select(PointFacts.Of)];
 }

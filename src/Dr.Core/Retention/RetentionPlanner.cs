@@ -11,12 +11,14 @@ namespace Dr.Retention;
 /// </remarks>
 public static class RetentionPlanner
 {
+    private const int MaxNeeds = 5;
+
     // Longer than any capture takes; the lease keeps runs of this cluster apart anyway.
     private static readonly TimeSpan s_surelyDead = TimeSpan.FromDays(2);
 
     public static PrunePlan Plan(ClusterName cluster, RetentionPolicy policy, RetentionFacts facts, DateTimeOffset now)
     {
-        var verdicts = RetentionRules.Evaluate(policy, facts.Points, now);
+        var verdicts = RetentionRules.Evaluate(policy, facts.Points, facts.Replaced, now);
         var lost = facts.Remains.Where(remains => IsLostPoint(policy, facts, remains, now)).ToList();
         IEnumerable<PruneDecision> decisions =
         [
@@ -54,12 +56,12 @@ public static class RetentionPlanner
             .. facts
                 .Chains.Where(chain => chain.Base == point.Id)
                 .Select(chain => $"base of the stored changes of {chain.Chain.Source}"),
-            .. facts.Bases.Where(kept => kept.Point == point.Id).Select(kept => kept.Reason),
+            .. NeedsOf(point.Id, facts, byRule[true].Any()),
             .. Locked(point.Id, facts, now),
         ];
         return new PruneDecision(
             point.Id,
-            point.LacksSharedData ? PointState.Suspect : point.State,
+            point.IsDamagedInPart ? PointState.Suspect : point.State,
             keep.Count > 0,
             keep.Count > 0 ? keep : Verdict.Against(byRule[false]),
             point.StoredSize
@@ -67,6 +69,14 @@ public static class RetentionPlanner
         {
             StartedAt = point.StartedAt,
         };
+    }
+
+    // Nearly every application needs the newest point, which stays anyway.
+    private static List<string> NeedsOf(RecoveryPointId id, RetentionFacts facts, bool isKeptByRule)
+    {
+        var needs = facts.Needed.Where(need => need.Point == id && !(isKeptByRule && need.IsRoutine));
+        var reasons = needs.Select(need => need.Reason).Distinct().ToList();
+        return reasons.Count > MaxNeeds ? [.. reasons.Take(MaxNeeds), $"and {reasons.Count - MaxNeeds} more"] : reasons;
     }
 
     private static PruneDecision Decide(Remains remains, RetentionFacts facts, DateTimeOffset now)
@@ -96,7 +106,7 @@ public static class RetentionPlanner
             && (
                 facts.Holds.Contains(remains.Id)
                 || RetentionRules
-                    .Evaluate(policy, [whole, .. facts.Points], now)[remains.Id]
+                    .Evaluate(policy, [whole, .. facts.Points], facts.Replaced, now)[remains.Id]
                     .Any(verdict => verdict.Stays)
             );
     }

@@ -22,6 +22,9 @@ public sealed record RetentionPolicy
     /// <summary>For historical reference. Three more points cost little.</summary>
     public int Yearly { get; init; } = 3;
 
+    /// <summary>Days for the last state of a claim that is gone. A month: data that is rarely read is missed late.</summary>
+    public int Deleted { get; init; } = 30;
+
     /// <summary>Whether the service prunes automatically. Off if its credentials may not delete, so that stolen ones cannot either.</summary>
     public bool Unattended { get; init; } = true;
 

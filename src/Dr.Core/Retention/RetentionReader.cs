@@ -7,7 +7,7 @@ namespace Dr.Retention;
 /// <summary>Reads the input of a prune. Fails if a listing or a hold cannot be read.</summary>
 internal sealed class RetentionReader(IObjectReader reader, Catalog catalog)
 {
-    public async Task<RetentionFacts> ReadAsync(CancellationToken cancellationToken)
+    public async Task<(RetentionFacts Facts, CatalogListing Listing)> ReadAsync(CancellationToken cancellationToken)
     {
         var layout = catalog.Layout;
         var written = await WrittenAsync(layout.PointsPrefix, cancellationToken);
@@ -18,11 +18,7 @@ internal sealed class RetentionReader(IObjectReader reader, Catalog catalog)
         var holds = await catalog.ReadHoldsAsync(cancellationToken);
         // Listed last, so that a point committed in the meantime is not mistaken for leftovers.
         var listing = await catalog.ListAsync(cancellationToken);
-        // The missing proof may mark its point as damaged or proven. Like all points with findings, it is kept and not counted.
-        var points = listing
-            .Points.Where(entry => entry is { Refusal: null, OpenDamage: null })
-            .Select(FactsOf)
-            .ToList();
+        var points = RetentionFacts.PointsIn(listing);
         // why: the planner decides on points without a manifest, by whether the rules would keep them
         var unreadable = listing.Findings.Except(listing.Lost.Select(CatalogListing.ManifestLost)).ToList();
         var withManifest = points
@@ -34,7 +30,7 @@ internal sealed class RetentionReader(IObjectReader reader, Catalog catalog)
         );
         var checkedIds = proofs.Select(point => point.Key).OfType<RecoveryPointId>();
         var remains = written.Keys.Concat(checkedIds).Concat(held.Keys).Distinct().Except(withManifest);
-        return new RetentionFacts(
+        var facts = new RetentionFacts(
             points,
             [
                 .. remains.Select(id => new Remains(
@@ -47,37 +43,8 @@ internal sealed class RetentionReader(IObjectReader reader, Catalog catalog)
             unreadable,
             holds
         );
+        return (facts, listing);
     }
-
-    // A point that lacks shared data is still a good copy of its other sources.
-    public static PointFacts FactsOf(CatalogEntry entry) =>
-        new(
-            entry.Point.Id,
-            entry.Point.StartedAt,
-            entry.For([]).State,
-            entry.Point.StoredSize - entry.LostSize,
-            entry.Point.IsDegraded || entry.MissingShared.Count > 0,
-            entry.LostSize,
-            entry.KeysOpenedAt is not null,
-            entry.SecondOpenedAt is not null
-        )
-        {
-            Sources = entry.Point.Sources,
-            Missing = entry.Point.Missing,
-            Shrunk = entry.Point.Shrunk,
-            Keeps = entry.Point.Keeps,
-            IsInterim = entry.Point.IsInterim,
-            DatabaseProofs = [.. entry.DatabaseProofs],
-            LacksSharedData = entry.MissingShared.Count > 0,
-            MayBeIntact = entry.MayBeIntact,
-            Incomplete =
-            [
-                .. entry
-                    .Point.Gaps.Except(entry.Point.Missing)
-                    .Union(entry.MissingShared.Select(missing => missing.Subject))
-                    .Union(entry.Point.Shrunk.Select(state => state.Source)),
-            ],
-        };
 
     // For each id that has objects: the size of the sealed ones, and when the last object was written.
     private async Task<Dictionary<RecoveryPointId, (long Size, DateTimeOffset? At)>> WrittenAsync(

@@ -1,3 +1,4 @@
+using Dr.Manifests;
 using Dr.Proofs;
 
 namespace Dr.Retention;
@@ -8,43 +9,52 @@ internal static class RetentionRules
     public static ILookup<RecoveryPointId, Verdict> Evaluate(
         RetentionPolicy policy,
         IReadOnlyList<PointFacts> points,
+        IReadOnlyList<ClusterLife> replaced,
         DateTimeOffset now
     )
     {
-        var past = points.Where(point => point.StartedAt <= now).ToList();
-        var copies = NewestCopies(points, point => point.Missing, "copy").ToList();
-        var completeCopies = NewestCopies(points, point => point.Missing.Concat(point.Incomplete), "complete copy");
-        var verdicts = NewestProven(points)
-            .Concat(copies)
-            .Concat(
-                (points.MaxBy(point => point.Id)?.Shrunk ?? []).Select(state => new Verdict(
-                    state.Point,
-                    true,
-                    $"last good state of {state.Source}"
-                ))
-            )
-            .Concat(
-                points
-                    .Where(point => point.MayBeIntact)
-                    .Select(point => new Verdict(
-                        point.Id,
-                        true,
-                        "may be the last intact point until the shared data is repaired"
-                    ))
-            )
-            .Concat(completeCopies.ExceptBy(copies.Select(verdict => verdict.Id), verdict => verdict.Id))
-            .Concat(Newest(points, point => point.HasSecondOpener, "newest that a second identity opened"))
-            .Concat(Newest(points, point => point.HasOpenedKeys, "newest whose keys were opened"))
-            .Concat(Databases(points, now))
-            .Concat(points.Except(past).Select(Ahead))
-            .Concat(Count(policy, past.Where(point => point.State != PointState.Suspect)))
-            .Concat(Count(policy, past.Where(point => point.State == PointState.Suspect)).Select(Suspect))
-            .ToList();
+        var shrunk = points.MaxBy(point => point.Id)?.Shrunk ?? [];
+        List<Verdict> verdicts =
+        [
+            .. NewestProven(points),
+            .. NewestCopies(points),
+            .. shrunk.Select(state => new Verdict(state.Point, true, $"last good state of {state.Source}")),
+            .. replaced.SelectMany(life => LastState(points, life)),
+            .. Newest(points, point => point.HasSecondOpener, "newest that a second identity opened"),
+            .. Newest(points, point => point.HasOpenedKeys, "newest whose keys were opened"),
+            .. points.Where(point => point.StartedAt > now).Select(Ahead),
+            .. Count(policy, Counted(points, now, areSuspect: false)),
+            .. Count(policy, Counted(points, now, areSuspect: true)).Select(Suspect),
+        ];
         var kept = verdicts.Where(verdict => verdict.Stays).Select(verdict => verdict.Id).ToHashSet();
         var named = points.Where(point => kept.Contains(point.Id)).SelectMany(point => point.Keeps).Distinct();
         return verdicts
             .Concat(named.Select(other => new Verdict(other.Point, true, other.Reason)))
             .ToLookup(verdict => verdict.Id);
+    }
+
+    /// <summary>The points that are counted together, newest first.</summary>
+    public static List<PointFacts> Counted(IEnumerable<PointFacts> points, DateTimeOffset now, bool areSuspect)
+    {
+        var ordered = points
+            .Where(point => point.StartedAt <= now && (point.State == PointState.Suspect) == areSuspect)
+            .OrderByDescending(point => point.Id)
+            .ToList();
+        // An interim point that the next one has replaced must not displace the point of another night.
+        return [.. ordered.Where((point, index) => index == 0 || !IsReplaced(point, ordered[index - 1]))];
+    }
+
+    // The points that the rules kept as the newest when the cluster was replaced.
+    private static IEnumerable<Verdict> LastState(IEnumerable<PointFacts> points, ClusterLife life)
+    {
+        var own = points.Where(point => point.Id <= life.LastPoint).ToList();
+        return Newest(own, _ => true, "")
+            .Concat(NewestProven(own))
+            .Concat(NewestCopies(own))
+            .Select(verdict => verdict.Id)
+            .Append(life.LastPoint)
+            .Distinct()
+            .Select(id => new Verdict(id, true, "last state of a replaced cluster"));
     }
 
     private static IEnumerable<Verdict> NewestProven(IEnumerable<PointFacts> points)
@@ -65,24 +75,12 @@ internal static class RetentionRules
         }
     }
 
-    // A failure is reported for as long as its proof exists, and the next check may be many nights away.
-    // A damaged database is often deleted to get its application running, long before anyone asks for its data.
-    private static IEnumerable<Verdict> Databases(IEnumerable<PointFacts> points, DateTimeOffset now) =>
-        from database in new DatabaseHistory(points.SelectMany(point => point.DatabaseProofs)).CurrentOrFailedSince(
-            now.AddDays(-30)
-        )
-        from kept in new[]
-        {
-            (Check: database.LastPassed, Result: "passed"),
-            (Check: database.Failure, Result: "failed"),
-        }
-        where kept.Check is not null
-        group database.Name by (kept.Check.Point, kept.Result) into names
-        select new Verdict(
-            names.Key.Point,
-            true,
-            $"last in which {names.First()}{(names.Count() > 1 ? $" and {names.Count() - 1} more" : "")} {names.Key.Result} the check"
-        );
+    private static IEnumerable<Verdict> NewestCopies(IReadOnlyList<PointFacts> points)
+    {
+        var copies = NewestCopies(points, point => point.Missing, "copy").ToList();
+        var complete = NewestCopies(points, point => point.Missing.Concat(point.Incomplete), "complete copy");
+        return copies.Concat(complete.ExceptBy(copies.Select(verdict => verdict.Id), verdict => verdict.Id));
+    }
 
     // why: partial points must not push out the last copy of a source that keeps failing
     private static IEnumerable<Verdict> NewestCopies(
@@ -123,12 +121,8 @@ internal static class RetentionRules
     // A clock was wrong, here or at capture. If the point were counted, it would displace a good point for years.
     private static Verdict Ahead(PointFacts point) => new(point.Id, true, "dated ahead of this machine's clock");
 
-    private static IEnumerable<Verdict> Count(RetentionPolicy policy, IEnumerable<PointFacts> points)
-    {
-        // An interim point that the next one has replaced must not displace the point of another night.
-        var ordered = points.OrderByDescending(point => point.Id).ToList();
-        var counted = ordered.Where((point, index) => index == 0 || !IsReplaced(point, ordered[index - 1])).ToList();
-        return counted
+    private static IEnumerable<Verdict> Count(RetentionPolicy policy, List<PointFacts> counted) =>
+        counted
             .Take(policy.AtLeast)
             .Select(point => new Verdict(
                 point.Id,
@@ -136,7 +130,6 @@ internal static class RetentionRules
                 policy.AtLeast == 1 ? "newest" : $"one of the newest {policy.AtLeast}"
             ))
             .Concat(PeriodRule.Of(policy).SelectMany(rule => rule.Evaluate(counted, policy.TimeZone)));
-    }
 
     private static bool IsReplaced(PointFacts point, PointFacts next) =>
         point.IsInterim && !next.IsInterim && !point.Sources.Except(next.Sources).Any();

@@ -18,32 +18,40 @@ public sealed class SegmentRetention(
 {
     /// <summary>
     /// A chain is kept from the newest usable point that is at least <c>keep</c> old, or else from its oldest point. A chain that ended before
-    /// then goes entirely. A chain that cannot be read is left alone.
+    /// then goes entirely. Applications and replaced clusters may need more. A chain that cannot be read is left alone.
     /// </summary>
+    /// <param name="replaced">The clusters whose last state is kept.</param>
     public async Task<IReadOnlyList<ChainDecision>> PlanAsync(
-        Catalog catalog,
+        CatalogListing listing,
+        ApplicationNeeds needs,
+        IReadOnlyList<ClusterLife> replaced,
         DateTimeOffset now,
         CancellationToken cancellationToken
     )
     {
         var decisions = new List<ChainDecision>();
-        CatalogListing? listing = null;
         foreach (var chain in await segments.OutlineAsync(null, cancellationToken))
         {
             if (await segments.FirstIntactAsync(chain, chain.Numbers.Reverse(), cancellationToken) is not { } last)
             {
                 continue;
             }
-
-            listing ??= await catalog.ListAsync(cancellationToken);
+            var first = (await segments.FirstIntactAsync(chain, chain.Numbers, cancellationToken))!;
+            var bases = BasesOf(chain, first, last, listing);
             var oldest = now - TimeSpan.FromSeconds(last.KeepSeconds);
+            var isExpired = last.WrittenAt < oldest;
+            ChainBase?[] wanted =
+            [
+                isExpired ? null : bases.Find(start => start.Point.CompletedAt <= oldest) ?? bases.LastOrDefault(),
+                bases.FindLast(start => needs.Changes.Contains((chain.Source, start.Point.Id))),
+                bases.Take(1).FirstOrDefault(start => replaced.Any(life => life.LastPoint == start.Point.Id)),
+            ];
             decisions.Add(
-                last.WrittenAt < oldest
-                    ? new ChainDecision(chain, null, long.MaxValue)
-                    : await DecideAsync(chain, last, listing, oldest, cancellationToken)
+                wanted.OfType<ChainBase>().MinBy(start => start.Point.Id) is { } earliest
+                    ? await KeepFromAsync(chain, earliest, last, cancellationToken)
+                    : new ChainDecision(chain, null, isExpired ? long.MaxValue : 0)
             );
         }
-
         return decisions;
     }
 
@@ -124,38 +132,40 @@ public sealed class SegmentRetention(
             && (await guarded.FindGuardAsync(key, cancellationToken)).LockedUntil > now;
     }
 
-    private async Task<ChainDecision> DecideAsync(
+    /// <returns>The usable points that the chain continues, newest first.</returns>
+    private List<ChainBase> BasesOf(
         SegmentChain chain,
+        SegmentHeader first,
         SegmentHeader last,
-        CatalogListing listing,
-        DateTimeOffset oldest,
-        CancellationToken cancellationToken
-    )
-    {
-        var first = (await segments.FirstIntactAsync(chain, chain.Numbers, cancellationToken))!;
-        var bases = (
-            from entry in listing.Points
-            where entry.State != PointState.Suspect && entry.Point.Id >= chain.Id
+        CatalogListing listing
+    ) =>
+        [
+            .. from entry in listing.Points
+            where entry.ControlPlane != PointState.Suspect && entry.Point.Id >= chain.Id
             where entry.Point.Id == chain.Id || entry.Point.StartedAt <= last.Until
             let position = chain.Source == StreamIndex.Source
                 ? StreamIndex.Position
                 : positionOf(chain.Source, entry.Point.Manifest)
             where position?.Log == first.From.Log && position.Offset >= first.From.Offset
-            select (entry.Point, position.Offset)
-        ).ToList();
-        if (bases.Count == 0)
-        {
-            return new ChainDecision(chain, null, 0);
-        }
+            select new ChainBase(entry.Point, position.Offset),
+        ];
 
-        var (point, offset) = bases.FirstOrDefault(candidate => candidate.Point.CompletedAt <= oldest, bases[^1]);
+    private async Task<ChainDecision> KeepFromAsync(
+        SegmentChain chain,
+        ChainBase start,
+        SegmentHeader last,
+        CancellationToken cancellationToken
+    )
+    {
         var needed = await segments.SeekAsync(
             chain,
-            header => header.To.Offset > offset || header.Until >= point.StartedAt,
+            header => header.To.Offset > start.Offset || header.Until >= start.Point.StartedAt,
             cancellationToken
         );
-        return new ChainDecision(chain, point.Id, (needed ?? last).Number);
+        return new ChainDecision(chain, start.Point.Id, (needed ?? last).Number);
     }
+
+    private sealed record ChainBase(RecoveryPoint Point, long Offset);
 }
 
 /// <param name="Base">The point that the kept segments need; null if there is none.</param>

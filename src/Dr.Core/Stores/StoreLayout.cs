@@ -12,6 +12,10 @@ public sealed record StoreLayout(string Prefix, ClusterName Cluster)
     public const string SignatureSuffix = ".sig";
     public const string ContentsName = "contents.json";
     public const string DrillSuffix = "-drill.json";
+
+    /// <summary>Below this name are not the changes of a source, but the segments that stop the prune of an earlier release.</summary>
+    public const string GuardSource = "retention-rules";
+
     private const string SegmentSuffix = ".seg";
     private const string TimeFormat = "yyyyMMdd'T'HHmmssfff'Z'";
 
@@ -57,6 +61,9 @@ public sealed record StoreLayout(string Prefix, ClusterName Cluster)
     public ObjectKey Hold(RecoveryPointId id, DateTimeOffset time, string word) =>
         ObjectKey.Parse($"{HoldsPrefix}{id}/{Text(time)}-{word}.json");
 
+    /// <summary>An empty object that earlier releases take for a hold. They show its name.</summary>
+    public ObjectKey GuardOf(RecoveryPointId id) => Hold(id, id.Time, "prune-with-a-newer-release");
+
     public ObjectKey Drill(DateTimeOffset time) => ObjectKey.Parse($"{DrillsPrefix}{Text(time)}{DrillSuffix}");
 
     /// <summary>The HTML report of a drill.</summary>
@@ -77,6 +84,7 @@ public sealed record StoreLayout(string Prefix, ClusterName Cluster)
     /// <summary>The reverse of <see cref="Segment"/>; null for any other key.</summary>
     public (string Source, RecoveryPointId Chain, long Number)? SegmentOf(ObjectKey key) =>
         key.ToString().Split('/') is [.., var source, var chain, { Length: 16 } name]
+        && source != GuardSource
         && key.ToString() == $"{SegmentsOf(source)}{chain}/{name}"
         && RecoveryPointId.TryParse(chain, out var id)
         && name.EndsWith(SegmentSuffix, StringComparison.Ordinal)

@@ -18,6 +18,9 @@ public sealed record VerificationReport(
     /// <summary>Whether no damage was found. An inconclusive check does not count as damage.</summary>
     public bool Passed => !Findings.Any(finding => finding.IsDamage);
 
+    /// <summary>Whether any damage is limited to the data of single applications.</summary>
+    public bool HasControlPlanePassed() => Findings.All(finding => !finding.IsDamage || finding.IsOfWholeApplication);
+
     public ErrorCode? Code() =>
         !Passed ? ErrorCode.Damaged
         : Findings.Any(finding => finding.IsDegrading) ? ErrorCode.Degraded

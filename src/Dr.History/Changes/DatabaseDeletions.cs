@@ -49,7 +49,7 @@ public sealed class DatabaseDeletions(IReadOnlyList<DatabaseEvents> databases, b
         var isCurrent = true;
         foreach (var scope in items.Select(DatabaseChanges.ScopeOf).OfType<string>())
         {
-            isCurrent &= await history.Logs.CatchUpAsync(scope.Split('/')[0], now, cancellationToken);
+            isCurrent &= await history.Logs.CatchUpAsync(ClaimName.Of(scope).Namespace, now, cancellationToken);
             found.AddRange(
                 await history.Logs.ReadAsync(scope, now - s_searched - Recurrence.Context, cancellationToken)
             );

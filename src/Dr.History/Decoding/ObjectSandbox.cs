@@ -11,7 +11,6 @@ using Dr.Modules.Sandboxes;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Etcd.Browsing;
-using Dr.Sources.Kubernetes.Capture;
 using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Planning;
 using Dr.Sources.Kubernetes.Selection;

@@ -28,7 +28,7 @@ internal sealed class ApplicationHistory(Timeline timeline, string space, int or
         && VolumesFacts
             .Of(source.Point.Manifest)
             .Snapshots.Any(snapshot =>
-                snapshot.Name.Split('/')[0] == request.Namespace && snapshot.CapturedAt < source.Point.StartedAt
+                snapshot.Application() == request.Namespace && snapshot.CapturedAt < source.Point.StartedAt
             );
 
     /// <summary>Gives the choice exactly the objects that existed then. The others are no loss.</summary>

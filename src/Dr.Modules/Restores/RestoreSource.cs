@@ -63,7 +63,7 @@ public abstract record RestoreSource
         // A restore needs the manifest for each artifact, and a point unpacks it again unless a reference is held.
         private Manifest Manifest { get; init; } = Point.Manifest;
 
-        /// <summary>This source with the manifest of <see cref="Sources.AddedCaptures"/>. No proof can be recorded for it.</summary>
+        /// <summary>This source with the manifest of <see cref="Sources.ResolvedState"/>. No proof can be recorded for it.</summary>
         public FromPoint With(Manifest manifest) =>
             this with
             {

@@ -1,4 +1,3 @@
-using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Yaml;
@@ -6,12 +5,8 @@ using Dr.Json;
 using Dr.Manifests;
 using Dr.Modules.Browsing;
 using Dr.Modules.Restores;
-using Dr.Proofs;
 using Dr.Recovery;
-using Dr.Retention;
 using Dr.Runs;
-using Dr.Signing;
-using Dr.Stores;
 
 namespace Dr.Modules.Sources;
 
@@ -32,9 +27,6 @@ public interface ISourceModule
 
     /// <summary>Null if the source has no continuous protection.</summary>
     IChangeLog? Changes => null;
-
-    /// <summary>Null unless it follows the databases inside its data. At most one source does.</summary>
-    IDatabaseLogs? DatabaseLogs => null;
 
     /// <summary>Reads its section of one cluster in dr.yaml; null if there is none.</summary>
     IConfiguredSource? Configure(YamlSection cluster) => null;
@@ -61,49 +53,6 @@ public interface ISourceModule
     /// <summary>The programs that it needs on this machine. Called only if the source is configured.</summary>
     Task<IReadOnlyList<RequiredProgram>> FindProgramsAsync(ProgramSearch search, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<RequiredProgram>>([]);
-
-    /// <summary>The same for the servers that check the databases inside its data.</summary>
-    /// <param name="newest">Reads the newest point with this source from the store.</param>
-    Task<IReadOnlyList<RequiredProgram>> FindDatabaseServersAsync(
-        SourceContext context,
-        Func<Task<Manifest?>> newest,
-        CancellationToken cancellationToken
-    ) => Task.FromResult<IReadOnlyList<RequiredProgram>>([]);
-
-    /// <summary>What it keeps in that store outside the points; null if it never keeps anything there.</summary>
-    ISharedData? SharedData(SourceStorage storage) => null;
-
-    /// <summary>Lets the signing key of this machine continue that data, which an earlier key has written.</summary>
-    /// <returns>An error for each part that it cannot continue.</returns>
-    Task<IReadOnlyList<DrException>> AdmitSigningKeyAsync(SourceStorage storage, CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyList<DrException>>([]);
-
-    /// <summary>The objects of that data, for checking and copying them; null if it has none.</summary>
-    ISharedObjects? SharedObjects => null;
-
-    /// <summary>Whether it also captures data between points, see <see cref="AddCapturesAsync"/>.</summary>
-    bool HasCaptures => false;
-
-    /// <summary>When the newest such capture in a store was completed; null if there is none.</summary>
-    Task<DateTimeOffset?> FindLastCaptureAsync(
-        IObjectReader store,
-        StoreLayout layout,
-        CancellationToken cancellationToken
-    ) => Task.FromResult<DateTimeOffset?>(null);
-
-    /// <summary>Null unless its data belongs to applications. That of at most one source does.</summary>
-    IApplicationCatalog? ApplicationsIn(IObjectReader store, StoreLayout layout, IReadOnlyList<TrustedKey> trusted) =>
-        null;
-
-    /// <summary>Adds such captures to a point that holds the source.</summary>
-    Task<AddedCaptures> AddCapturesAsync(CaptureQuery query, CancellationToken cancellationToken) =>
-        throw new NotSupportedException($"{Name} has no captures");
-
-    /// <summary>Opens that data with the point's keys, and checks that it has all that the point needs.</summary>
-    Task<IReadOnlyList<Finding>> CheckSharedAsync(
-        RestoreSource.FromPoint source,
-        CancellationToken cancellationToken
-    ) => Task.FromResult<IReadOnlyList<Finding>>([]);
 
     /// <summary>What it adds to a restore: preflight, plan, step actions and report section.</summary>
     IReadOnlyList<IRestorePart> Parts(RestoreSetup setup);
@@ -136,18 +85,6 @@ public interface ISourceModule
         CancellationToken cancellationToken
     ) => Task.FromResult<IReadOnlyList<Finding>>([]);
 
-    /// <summary>The databases inside its data that the point knows, each as a row that is not tried yet. Pure.</summary>
-    IEnumerable<ProofRow> DatabasesIn(Manifest manifest) => [];
-
-    /// <summary>Lets their engines check them, after the point was restored in the sandbox; null if the source never has any.</summary>
-    /// <exception cref="DrException">The store failed, or its data is damaged.</exception>
-    Task<ProvenItems?> ProveDatabasesAsync(
-        ProofContext context,
-        RestoreSource.FromPoint source,
-        IProgress<RunEvent> progress,
-        CancellationToken cancellationToken
-    ) => Task.FromResult<ProvenItems?>(null);
-
     /// <summary>A point from which single items of this source can be read as of the replayed moment. It may be a temporary one.</summary>
     /// <exception cref="DrException">The sandbox that it needs has failed.</exception>
     Task<RestoreSource.FromPoint> ApplyChangesAsync(
@@ -160,9 +97,6 @@ public interface ISourceModule
     /// <param name="scratch">A private folder for temporary files.</param>
     IPartBrowser? Browse(RestoreSource.FromPoint source, string scratch) => null;
 
-    /// <summary>Lets the user read a database inside its data; null if the source never has any.</summary>
-    IDatabaseCopy? OpenDatabase(DatabaseRequest request) => null;
-
     /// <summary>What a restore shows about this source of the point; null if it was not restored.</summary>
     SourceVerdict? Evaluate(Manifest manifest, RestorePlan plan, RestoreReport report) => null;
 
@@ -172,8 +106,6 @@ public interface ISourceModule
     /// <summary>Its sections of a report, as lines for people.</summary>
     IEnumerable<ReportLines> Describe(RestoreReport report);
 }
-
-public sealed record ProvenItems(IReadOnlyList<ProofRow> Rows, IReadOnlyList<Finding> Findings);
 
 /// <param name="Lines">Each a label and a value.</param>
 public sealed record ReportLines(string Part, IEnumerable<(string Name, string Value)> Lines);

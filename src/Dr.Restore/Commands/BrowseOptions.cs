@@ -108,7 +108,7 @@ internal sealed class BrowseOptions
             invocation.Note,
             Warn
         );
-        await use(request, invocation.Modules().First(module => module.Name == Part).OpenDatabase(request)!);
+        await use(request, invocation.Modules().ApplicationData()!.OpenDatabase(request));
         return code;
 
         void Warn(string text)

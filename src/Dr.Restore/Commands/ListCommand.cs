@@ -7,6 +7,7 @@ using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
 using Dr.Manifests;
+using Dr.Modules.Sources;
 using Dr.Proofs;
 using Dr.Restore.Views;
 using Dr.Segments;
@@ -42,14 +43,14 @@ internal sealed class ListCommand : DrCommand
         List<(RecoveryPointId, DateTimeOffset)> usable =
         [
             .. listing
-                .Points.Where(point => point.State != PointState.Suspect || point.MissingShared.Count > 0)
+                .Points.Where(point => point.State != PointState.Suspect || point.IsDamagedInPart)
                 .Select(point => (point.Id, point.CompletedAt)),
         ];
         var reach = new RestoreReach(configuration, cluster, environment);
         var covered = CoveredWindow.Of(await RunsAsync(invocation, points, reach, listing, cancellationToken), usable);
         var view = ListView.Of(points.Layout.Cluster, points.Reader.Description, listing, holds) with
         {
-            Covered = [.. covered, .. await OfDatabasesAsync(invocation, points, usable, cancellationToken)],
+            Covered = [.. covered, .. await OfDatabasesAsync(invocation, points, cancellationToken)],
             Copies = await ListedCopies.ReadAsync(
                 invocation,
                 configuration,
@@ -91,7 +92,7 @@ internal sealed class ListCommand : DrCommand
     {
         var starts =
             from point in listing.Points
-            where point.State != PointState.Suspect
+            where point.State != PointState.Suspect || point.IsDamagedInPart
             from source in point.Sources
             select (point.Id, Source: source, point.StartedAt);
         try
@@ -109,16 +110,21 @@ internal sealed class ListCommand : DrCommand
         }
     }
 
-    private static async Task<List<CoveredWindow>> OfDatabasesAsync(
+    private static async Task<IReadOnlyList<CoveredWindow>> OfDatabasesAsync(
         Invocation invocation,
         ConfiguredPoints points,
-        List<(RecoveryPointId, DateTimeOffset)> usable,
         CancellationToken cancellationToken
     )
     {
         try
         {
-            return await DatabaseReach.ListWindowsAsync(points.Segments, usable, application: null, cancellationToken);
+            var timelines = invocation
+                .Modules()
+                .ApplicationData()
+                ?.TimelinesIn(points.Reader, points.Layout, points.Trusted);
+            return timelines is null
+                ? []
+                : await timelines.ReadWindowsAsync(() => points.ListAsync(cancellationToken), cancellationToken);
         }
         catch (DrException exception)
         {

@@ -120,7 +120,7 @@ internal sealed class RequestResolution(
         where
             request.Items.Any(item =>
                 item.Name == claim
-                || item.Name.Equals($"namespace/{snapshot.Name.Split('/')[0]}", StringComparison.OrdinalIgnoreCase)
+                || item.Name.Equals($"namespace/{snapshot.Application()}", StringComparison.OrdinalIgnoreCase)
             )
         select new RestoreItem(RestoreParts.Objects, claim).AtBest(
             ItemState.NotRestored,

@@ -26,7 +26,7 @@ internal sealed record PointView(
             [.. holds.ByPoint[entry.Point.Id]],
             [
                 .. entry.DamagedProofs.Select(proof => proof.ToFinding(entry.Point, entry.Proofs)),
-                .. entry.MissingShared,
+                .. entry.Damage,
                 .. ArchivedObjects.Findings([(entry.Point.Id, entry.Archived)]),
                 .. holds.Findings,
             ],

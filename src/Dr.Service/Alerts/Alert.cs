@@ -1,10 +1,9 @@
 using System.Text.Json.Serialization;
 using Dr.Findings;
-using Dr.Protection;
 
 namespace Dr.Service.Alerts;
 
-/// <summary>A problem that needs an operator's attention. All findings with the same subject and code form one alert.</summary>
+/// <summary>A problem that needs an operator's attention. All findings with the same cluster, application and code form one alert.</summary>
 /// <param name="Severity">The highest severity among the findings.</param>
 /// <param name="Code">A stable code: that of the finding, or one such as <c>work.backup-failed</c>.</param>
 /// <param name="Subject">The cluster; empty if the alert is about the service itself.</param>
@@ -23,7 +22,10 @@ internal sealed record Alert(
 
     /// <summary>Identifies the alert for deduplication.</summary>
     [JsonIgnore]
-    public string Key => $"{Subject}/{Code}";
+    public string Key => Application is null ? $"{Subject}/{Code}" : $"{Subject}/{Code}/{Application}";
+
+    /// <summary>The application that it is about, or the name of one of the <see cref="AlertGroups"/>; null if it is about none.</summary>
+    public string? Application { get; init; }
 
     /// <summary>What its findings are about, one on each line. Points are left out, because every night has a new one.</summary>
     public string? About { get; init; }
@@ -62,7 +64,7 @@ internal sealed record Alert(
         from finding in findings
         where finding.IsDegrading
         orderby finding.Severity descending
-        group finding by finding.Code into same
+        group finding by (finding.Code, finding.Application) into same
         select Combine(subject, [.. same]);
 
     private static Alert Combine(string cluster, IReadOnlyList<Finding> findings)
@@ -91,7 +93,8 @@ internal sealed record Alert(
         )
         {
             About = Join("\n", about),
-            Namespaces = Join(", ", findings.Select(StoredApplication.NameIn).Order(StringComparer.Ordinal)),
+            Application = findings[0].Application,
+            Namespaces = findings[0].Application,
         };
     }
 

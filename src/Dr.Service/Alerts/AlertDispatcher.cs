@@ -126,9 +126,12 @@ internal sealed class AlertDispatcher(
     {
         var current = Alert.Of(subject, findings).ToList();
         current.ForEach(Found);
-        foreach (var code in codes.Except(current.Select(alert => alert.Code)))
+        var ended = _found
+            .Values.Where(alert => alert.Subject == subject && codes.Contains(alert.Code))
+            .Select(alert => alert.Key);
+        foreach (var key in ended.Except(current.Select(alert => alert.Key)))
         {
-            Over(code, subject);
+            _found.TryRemove(key, out _);
         }
     }
 

@@ -7,18 +7,18 @@ internal static class AlertRules
 {
     private const int Named = 3;
 
-    public static IReadOnlyList<Alert> Evaluate(AlertState memory) =>
-        [
-            .. Store(memory)
-                .Concat(
-                    memory.Seen.SelectMany(source =>
-                        source.Value.Alerts.Where(alert => !IsConsequence(memory, source.Key, source.Value, alert))
-                    )
-                )
-                .Where(alert => !IsSummary(memory, alert))
-                .GroupBy(alert => alert.Key)
-                .Select(Alert.Merge),
-        ];
+    public static IReadOnlyList<Alert> Evaluate(AlertState memory)
+    {
+        var observed = memory.Seen.SelectMany(source =>
+            source.Value.Alerts.Where(alert => !IsConsequence(memory, source.Key, source.Value, alert))
+        );
+        var distinct = Store(memory)
+            .Concat(observed)
+            .Where(alert => !IsSummary(memory, alert))
+            .GroupBy(alert => alert.Key)
+            .Select(Alert.Merge);
+        return [.. AlertGroups.Join(distinct, memory.Open)];
+    }
 
     /// <summary>One alert for all clusters in the store.</summary>
     public static IEnumerable<Alert> Store(AlertState memory)
@@ -51,7 +51,7 @@ internal static class AlertRules
         )
         || (
             (source == $"{alert.Subject}/verify" || source == $"{alert.Subject}/prove")
-            && alert.Severity == Severity.Critical
+            && alert is { Severity: Severity.Critical, Application: null }
             && Reports(memory, alert.Subject, Codes.Protection.Suspect)
         );
 

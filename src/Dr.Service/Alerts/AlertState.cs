@@ -56,16 +56,19 @@ internal sealed record AlertState
         var isExcused =
             outages.GetValueOrDefault(cluster)?.IsFelt(protection.At) == true
             // Without this limit, repeated short outages would suppress the alert indefinitely.
-            && protection.At - lateSince < Outage.CatchingUp
-            && before?.Alerts.Any(alert => alert.Code == Codes.Protection.RpoMissed) != true;
+            && protection.At - lateSince < Outage.CatchingUp;
 
         // The findings of the newest point come from the store, because its backup may have failed in part or run elsewhere.
         var ofPoint = protection.Newest?.Point is { IsDegraded: true } newest
             ? newest.Manifest.Findings.Where(finding => finding.Code != Codes.Point.SourceMissing)
             : [];
+        var known = protection.Findings.Select(finding => (finding.Code, finding.Subject)).ToHashSet();
         var alerts = Alert
-            .Of(cluster, protection.Findings.Concat(ofPoint))
-            .Where(alert => !isExcused || alert.Code != Codes.Protection.RpoMissed);
+            .Of(
+                cluster,
+                protection.Findings.Concat(ofPoint.Where(finding => !known.Contains((finding.Code, finding.Subject))))
+            )
+            .Where(alert => !isExcused || alert.Code != Codes.Protection.RpoMissed || WasAlerted(before, alert));
         var inspection = new Observation(protection.At, [.. alerts]) { LateSince = lateSince };
         return this with { Outages = outages, Seen = seen.With(cluster, inspection) };
     }
@@ -173,6 +176,9 @@ internal sealed record AlertState
         seen.Findings.All(finding => finding.Code != Codes.Protection.RpoMissed) ? null
         : before?.LateSince is { } since && since < seen.At ? since
         : seen.At;
+
+    private static bool WasAlerted(Observation? before, Alert alert) =>
+        before?.Alerts.Any(earlier => earlier.Key == alert.Key) == true;
 
     private static bool IsWorkOf(string cluster, string source) =>
         source.StartsWith($"{cluster}/", StringComparison.Ordinal);

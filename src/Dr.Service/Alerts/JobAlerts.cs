@@ -27,7 +27,9 @@ internal static class JobAlerts
         var cluster = outcome.Item.Cluster.ToString();
         var findings = Alert
             .Of(cluster, outcome.Result.Findings)
-            .Select(alert => alert with { Namespaces = outcome.Item.Namespace ?? alert.Namespaces })
+            .Select(alert =>
+                outcome.Item.Namespace is { } space ? alert with { Application = space, Namespaces = space } : alert
+            )
             .ToList();
         if (outcome.IsGood)
         {
@@ -55,6 +57,7 @@ internal static class JobAlerts
         new(severity, $"work.{item.Kind.Word()}-{how}", item.Cluster.ToString(), text, hint)
         {
             About = item.Namespace,
+            Application = item.Namespace,
             Namespaces = item.Namespace,
         };
 

@@ -10,6 +10,7 @@ using Dr.Locks;
 using Dr.Manifests;
 using Dr.Modules.Sources;
 using Dr.Pipelines.Age;
+using Dr.Retention;
 using Dr.Runs;
 using Dr.Service.Work;
 using Dr.Signing;
@@ -132,6 +133,8 @@ internal sealed class BackupComposition : IDisposable
             // Accepting one item does not accept a loss in the rest of its source.
             Accepted = [.. Accepted.Where(item => !item.Contains(':', StringComparison.Ordinal)).Distinct()],
             Compared = context.Recent.Count > 0 ? context.Recent : compared,
+            Lives = await ReadLivesAsync(context.Recent.Count > 0 ? context.Recent : compared, cancellationToken),
+            GuardAsync = GuardAsync,
             LockAsync = new PointLocks(_store, _layout, SourceModules.SharedObjects(_environment), clock).LockAsync,
         };
         return await run.RunAsync(cancellationToken);
@@ -152,6 +155,57 @@ internal sealed class BackupComposition : IDisposable
     {
         _signingKey.Dispose();
         _ownConnections?.Dispose();
+    }
+
+    /// <summary>The clusters that have had this name, with what has been restored or released since the last backup.</summary>
+    private async Task<IReadOnlyList<ClusterLife>> ReadLivesAsync(
+        IReadOnlyList<RecoveryPoint> recent,
+        CancellationToken cancellationToken
+    )
+    {
+        var lives = ClusterLives.Of(recent);
+        if (!lives.Any(life => life.IsAwaited))
+        {
+            return lives;
+        }
+        try
+        {
+            var settled = await ReadSettledAsync(cancellationToken);
+            return [.. lives.Select(life => settled.Find(other => other.Uid == life.Uid && life.IsAwaited) ?? life)];
+        }
+        catch (DrException) when (!cancellationToken.IsCancellationRequested)
+        {
+            // A later backup records it.
+            return lives;
+        }
+    }
+
+    private async Task<List<ClusterLife>> ReadSettledAsync(CancellationToken cancellationToken)
+    {
+        var now = _environment.Clock.GetUtcNow();
+        var listing = await new Catalog(_store, _layout, _trusted).ListAsync(cancellationToken);
+        var timelines = SourceModules.Of(_environment).ApplicationData()?.TimelinesIn(_store, _layout, _trusted);
+        var restored = timelines is null
+            ? []
+            : (await timelines.ReadOverviewAsync(new(listing, _cluster.Retention, now), cancellationToken)).Restored;
+        return
+        [
+            .. listing.Replaced.Where(life => !life.IsAwaited),
+            .. restored.Select(life => life with { RestoredAt = now }),
+        ];
+    }
+
+    private async Task GuardAsync(Manifest manifest, CancellationToken cancellationToken)
+    {
+        var guard = new PruneGuard(_store, _layout);
+        if (manifest.Lives is { Count: > 1 })
+        {
+            await guard.GuardDataAsync(content => _signingKey.Sign(content), cancellationToken);
+        }
+        if (PruneGuard.IsNeededFor(manifest))
+        {
+            await guard.GuardPointsAsync(manifest.Id, cancellationToken);
+        }
     }
 
     private Task<IReadOnlyList<RecoveryPoint>> ReadRecentAsync(CancellationToken cancellationToken) =>

@@ -81,7 +81,10 @@ internal sealed class BackupJob(
         var text = $"point {report.Id} of {HumanText.Size(report.Size)}";
         var hint = $"run `dr-restore show {report.Id} --cluster {cluster.Name}` to list the findings";
         var result = report.Degraded
-            ? new JobResult(report.Outcome, $"{text} is degraded", hint)
+            ? JobResult.OfCheck(report.Outcome, $"{text} is degraded", report.Findings) with
+            {
+                Hint = hint,
+            }
             : new JobResult(null, text);
         return result with { Point = report.Id, Findings = report.Findings };
     }

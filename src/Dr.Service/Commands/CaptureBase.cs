@@ -48,7 +48,11 @@ internal sealed record CaptureBase(CatalogEntry? Newest, bool HasChanges, bool I
             return "a restore starts from a point with volumes, and no point has them";
         }
 
-        if (Newest.State == PointState.Suspect)
+        var names = snapshots.Select(snapshot => snapshot.Application());
+        if (
+            Newest.ControlPlane == PointState.Suspect
+            || Newest.Damage.Any(damage => names.Contains(damage.Application))
+        )
         {
             return $"a restore starts from the point {Newest.Point.Id}, which is suspect";
         }

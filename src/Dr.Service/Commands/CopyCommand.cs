@@ -112,8 +112,12 @@ internal sealed class CopyCommand : DrCommand
         var report = new CopyReport();
         try
         {
-            report = await composition.Points.RunAsync(cancellationToken);
-            report = report.Add(await composition.Segments.RunAsync(cancellationToken));
+            // The changes of the control plane must not wait for the volumes either.
+            var points = await composition.Points.RunAsync(
+                async () => report = report.Add(await composition.Segments.RunAsync(cancellationToken)),
+                cancellationToken
+            );
+            report = points.Add(report with { Findings = [.. report.Findings.Distinct()] });
             report = report.Add(
                 new CopyReport { Findings = composition.Points.Vanished is { } vanished ? [vanished] : [] }
             );

@@ -3,6 +3,7 @@ using Dr.Application.Configuration;
 using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
+using Dr.Manifests;
 using Dr.Service.Pruning;
 using Spectre.Console;
 
@@ -20,7 +21,11 @@ internal sealed class ReleaseCommand : DrCommand
     private readonly Option<string> _because = ServiceArguments.Because(required: false);
 
     public ReleaseCommand(ProgramEnvironment environment)
-        : base(environment, "release", "Release all holds on a recovery point, so that retention applies again.")
+        : base(
+            environment,
+            "release",
+            "Release all holds on a recovery point, or the last state of a replaced cluster."
+        )
     {
         Arguments.Add(_cluster = ServiceArguments.Cluster(environment));
         Arguments.Add(_point);
@@ -42,12 +47,20 @@ internal sealed class ReleaseCommand : DrCommand
         var (cluster, point) = invocation.ClusterAndPointOf(configuration, _cluster, _point, null);
         using var composition = new PruneComposition(configuration, cluster, invocation.ProgramEnvironment);
         var id = await composition.IdentifyAsync(point, cancellationToken);
-        var ended = await composition.ReleaseAsync(
-            id,
-            invocation.Value(_because) ?? "no reason was given",
-            ServiceArguments.Who(invocation.ProgramEnvironment),
-            cancellationToken
-        );
+        var because = invocation.Value(_because) ?? "no reason was given";
+        var who = ServiceArguments.Who(invocation.ProgramEnvironment);
+        if (await composition.ReleaseClusterAsync(id, because, who, cancellationToken) is { } replaced)
+        {
+            invocation.Write(
+                new Released(id, []) { ReplacedCluster = replaced },
+                console =>
+                    console.WriteLine(
+                        $"Released the replaced cluster. Its points up to {replaced.LastPoint} now expire like any others."
+                    )
+            );
+            return null;
+        }
+        var ended = await composition.ReleaseAsync(id, because, who, cancellationToken);
         invocation.Write(new Released(id, ended), console => Show(console, id, ended));
         return null;
     }
@@ -61,5 +74,9 @@ internal sealed class ReleaseCommand : DrCommand
         }
     }
 
-    private sealed record Released(RecoveryPointId Id, IReadOnlyList<Hold> Ended);
+    private sealed record Released(RecoveryPointId Id, IReadOnlyList<Hold> Ended)
+    {
+        /// <summary>Null unless the point had no hold, and its cluster was replaced.</summary>
+        public ClusterLife? ReplacedCluster { get; init; }
+    }
 }

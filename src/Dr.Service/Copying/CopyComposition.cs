@@ -4,6 +4,7 @@ using Dr.Copies;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Hosts;
 using Dr.Leases;
+using Dr.Modules.Sources;
 using Dr.Runs;
 using Dr.Service.Pruning;
 using Dr.Signing;
@@ -38,8 +39,13 @@ internal sealed class CopyComposition : IDisposable
         var written = new StoreLayout(to.Store.Prefix, cluster);
         Objects = new ObjectCopier(_source, read, _target, written, _trusted, progress) { Clock = environment.Clock };
         var leases = new StoreLeases(_target, written, new LinuxLeaseHolders(), environment.Clock);
-        Points = new PointCopier(Objects, to.Cluster($"{cluster}").Retention, leases, environment.Clock)
+        var policy = to.Cluster($"{cluster}").Retention;
+        var timelines = SourceModules.Of(environment).ApplicationData()?.TimelinesIn(_source, read, _trusted);
+        Points = new PointCopier(Objects, policy, leases, environment.Clock)
         {
+            FindNeedsAsync = timelines is null
+                ? null
+                : (listing, stop) => timelines.FindNeedsAsync(policy, listing, environment.Clock.GetUtcNow(), stop),
             TargetName = to.StoreName,
             Shared = SourceModules.SharedObjects(environment),
             Known = to.Original is null

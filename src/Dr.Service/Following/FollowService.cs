@@ -122,13 +122,13 @@ internal sealed class FollowService(
 
     private FollowedSource DatabasesOf(ClusterOptions cluster, SourceStorage storage, SegmentStore segments)
     {
-        var module = SourceModules.Of(environment).First(module => module.DatabaseLogs is not null);
+        var module = SourceModules.Of(environment).ApplicationData()!;
         var context = configuration.ContextOf(cluster, [], environment, new Progress<RunEvent>()) with
         {
             Storage = storage,
             Jobs = new(Clock.GetUtcNow(), RequestCapture),
         };
-        var feed = module.DatabaseLogs!.CreateFeed(
+        var feed = module.DatabaseLogs.CreateFeed(
             cluster.Sources.First(source => source.Name == module.Name),
             context,
             segments.Reader,

@@ -19,7 +19,10 @@ internal static class ApplicationPage
         var why = whyUnknown is null ? application.Problem : $"its backups cannot be read: {whyUnknown}";
 
         // The timeline may have a backup that the last poll has not seen.
-        if (health == Health.Protected && timeline.Backups is [{ Point: null, Problem: { } problem }, ..])
+        if (
+            health == Health.Protected
+            && timeline.Backups is [{ Point: null, HasOnlyFiles: false, Problem: { } problem }, ..]
+        )
         {
             health = Health.Attention;
             why = $"its newest backup: {problem}";
@@ -43,7 +46,7 @@ internal static class ApplicationPage
             <thead><tr><th scope="col">Claim</th><th scope="col" class="number">Size</th><th scope="col" class="number">Files</th>
             <th scope="col">Backed up</th><th scope="col">Snapshot</th></tr></thead>
             <tbody>{application.Claims.Select(claim => Row(claim, now))}</tbody></table></div></section>
-            {DatabaseTable.Of(application.Databases)}
+            {DatabaseTable.Of(application.Databases)}{KeptTable.Of(timeline.Kept)}
             """;
     }
 
@@ -76,7 +79,9 @@ internal static class ApplicationPage
         $"""
             <tr><th scope="row">{PageLabels.Exactly(backup.Time)}</th><td>{PageLabels.When(backup.Time, now)}</td>
             <td class="number">{HumanText.Size(backup.Bytes)}</td>
-            <td class="state {(backup.Problem is null ? backup.Kind : "suspect")}">{backup.Problem ?? backup.Kind}</td>
+            <td class="state {(
+                backup.Problem is null || backup.HasOnlyFiles ? backup.Kind : "suspect"
+            )}">{backup.Problem ?? backup.Kind}</td>
             <td><code class="whole">{ApplicationCommands.OptionOf(backup)}</code></td></tr>
             """;
 

@@ -58,7 +58,10 @@ internal static class ApplicationTable
         application.RestoreSeconds is { } seconds ? HumanText.Rough(TimeSpan.FromSeconds(seconds)) : "not measured";
 
     private static string Tally(ClusterStatus cluster) =>
-        $"{cluster.Applications.Count(application => cluster.HealthOf(application) == Health.Protected)} of {HumanText.Count(cluster.Applications.Count, "application")} protected";
+        ApplicationStatus.Tally(
+            cluster.Applications.Count(application => cluster.HealthOf(application) == Health.Protected),
+            cluster.Applications.Count
+        );
 
     private static Html Link(ClusterStatus cluster, ApplicationStatus application) =>
         $"""<a href="/clusters/{cluster.Name}/applications/{application.Name}">{application.Name}</a>""";

@@ -33,7 +33,7 @@ internal static class ClusterPage
             {ClusterFacts.Of(cluster)}
             {NightStrip.Of(cluster.Nights)}{NightStrip.Legend()}
             {FindingList.Of(findings)}
-            {ApplicationTable.Of(cluster, all)}
+            {ApplicationTable.Of(cluster, all)}{KeptTable.Of(cluster.Protection?.Kept ?? [])}
             {FollowLines.Of(cluster.Followed, cluster.At, causes)}
             {CopyLines.Of(cluster.Copies)}
             {JobLines.Running(cluster.Running, cluster.At)}

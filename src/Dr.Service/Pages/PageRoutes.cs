@@ -2,6 +2,7 @@ using Dr.Application.Configuration;
 using Dr.Application.Status;
 using Dr.Errors;
 using Dr.Infrastructure.WebMarkup;
+using Dr.Modules.Sources;
 using Dr.Service.Logins;
 using Dr.Service.Pages.Runbooks;
 using Dr.Service.Pruning;
@@ -69,7 +70,7 @@ internal sealed class PageRoutes(
             return Results.NotFound();
         }
 
-        var timeline = new ApplicationTimeline([], []);
+        var timeline = new RestorableMoments([], [], []);
         try
         {
             timeline = await timelines.ReadAsync(seen.Protection!, name).WaitAsync(context.RequestAborted);

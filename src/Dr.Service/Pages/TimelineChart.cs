@@ -1,6 +1,7 @@
 using Dr.Application.Status;
 using Dr.Infrastructure.WebMarkup;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Sources;
 
 namespace Dr.Service.Pages;
 
@@ -12,7 +13,7 @@ internal sealed class TimelineChart(DateTimeOffset since, DateTimeOffset now)
 
     private static readonly TimeSpan s_longest = TimeSpan.FromDays(7);
 
-    public static Html Of(ApplicationTimeline timeline, DateTimeOffset now)
+    public static Html Of(RestorableMoments timeline, DateTimeOffset now)
     {
         var oldest = timeline.Backups.Select(backup => backup.Time).Append(now.AddMinutes(-1)).Min();
         return timeline.Backups.Count == 0
@@ -26,13 +27,13 @@ internal sealed class TimelineChart(DateTimeOffset since, DateTimeOffset now)
             <svg viewBox="0 0 1000 10" preserveAspectRatio="none" aria-hidden="true">{shapes}</svg>
             """;
 
-    private Html Render(ApplicationTimeline timeline)
+    private Html Render(RestorableMoments timeline)
     {
         var backups = timeline.Backups.Select(backup =>
             Bar(
                 backup.Time,
                 backup.Time,
-                backup.Problem is null ? "good" : "critical",
+                backup.Problem is null || backup.HasOnlyFiles ? "good" : "critical",
                 ApplicationCommands.OptionOf(backup)
             )
         );

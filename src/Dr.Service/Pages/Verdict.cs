@@ -24,10 +24,17 @@ internal sealed record Verdict(string Answer, string Detail)
             ),
             Health.Unknown => new("Unknown.", $"The recovery points of {named} cannot be read."),
             _ when clusters.Any(cluster => cluster.ProvenAge is null) => new("Not tested yet.", Return(clusters)),
+            Health.Attention when clusters.Any(HasUnprotectedApplication) => new(
+                "Not all applications.",
+                $"Check {named}. {Return(clusters)}"
+            ),
             Health.Attention => new("Yes, but …", $"Check {named}. {Return(clusters)}"),
             _ => new("Yes.", Return(clusters)),
         };
     }
+
+    private static bool HasUnprotectedApplication(ClusterStatus cluster) =>
+        cluster.Applications.Any(application => cluster.HealthOf(application) == Health.Unprotected);
 
     // Names only a few clusters. The list on the page shows all of them.
     private static string Names(IReadOnlyList<ClusterStatus> clusters) =>

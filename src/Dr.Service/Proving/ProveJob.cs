@@ -22,7 +22,7 @@ internal sealed class ProveJob(DrConfiguration configuration, ProgramEnvironment
         using var proof = new PointProof(configuration, cluster, ServiceIdentity.Name, environment);
         var report = await proof.RunAsync(PointSelector.Latest, progress, cancellationToken);
 
-        return JobResult.Of(report.Outcome, $"{report.Id} is {report.Headline}", report.Findings) with
+        return JobResult.OfCheck(report.Outcome, $"{report.Id} is {report.Headline}", report.Findings) with
         {
             Point = report.Id,
         };

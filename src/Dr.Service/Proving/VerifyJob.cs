@@ -58,13 +58,13 @@ internal sealed class VerifyJob(DrConfiguration configuration, ProgramEnvironmen
             try
             {
                 // Proofs read the shared data in rotation. Only a full read may clear an earlier failure.
-                var readsSharedData = entry.State == PointState.Suspect;
-                reports.Add(
-                    await points.Verifying(depth, progress).RunAsync(entry.Point, readsSharedData, cancellationToken)
-                );
+                var damaged = entry.Damage.Select(damage => damage.Application).ToHashSet();
+                bool Reads(string application) =>
+                    entry.ControlPlane == PointState.Suspect || damaged.Contains(application);
+                reports.Add(await points.Verifying(depth, progress).RunAsync(entry.Point, Reads, cancellationToken));
                 var seconds = environment.Clock.GetElapsedTime(startedAt).TotalSeconds;
                 await recorder.RecordAsync(entry.Point, reports[^1], seconds, cancellationToken);
-                if (entry == listing.Points[0] && reports[^1].Passed)
+                if (entry == listing.Points[0] && reports[^1].HasControlPlanePassed())
                 {
                     var locks = await points.Locks.RunAsync(entry.Point, checksAllShared: false, cancellationToken);
                     reports[^1] = reports[^1] with { Findings = [.. reports[^1].Findings, .. locks] };
@@ -144,7 +144,9 @@ internal sealed class VerifyJob(DrConfiguration configuration, ProgramEnvironmen
         var read =
             $"{HumanText.Size(reports.Sum(report => report.BytesRead))} of {HumanText.Count(reports.Count, "point")}";
         return JobResult.Of(
-            damaged.Count > 0 || unreadable.Any(finding => finding.Severity == Severity.Critical) ? ErrorCode.Damaged
+            reports.Exists(report => !report.HasControlPlanePassed())
+                || unreadable.Any(finding => finding.Severity == Severity.Critical)
+                    ? ErrorCode.Damaged
                 : findings.Exists(finding => finding.IsDegrading) ? ErrorCode.Degraded
                 : null,
             damaged.Count > 0 ? $"{string.Join(", ", damaged)} did not pass; {read} read"

@@ -4,6 +4,7 @@ using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Hosts;
 using Dr.Leases;
+using Dr.Manifests;
 using Dr.Retention;
 using Dr.Runs;
 using Dr.Segments;
@@ -93,6 +94,18 @@ internal sealed class PruneComposition(
     {
         using var signingKey = _keys.ReadSigningKey();
         return await Holds(signingKey).ReleaseAsync(id, because, who, cancellationToken);
+    }
+
+    /// <inheritdoc cref="PointHolds.ReleaseClusterAsync"/>
+    public async Task<ClusterLife?> ReleaseClusterAsync(
+        RecoveryPointId id,
+        string because,
+        string who,
+        CancellationToken cancellationToken
+    )
+    {
+        using var signingKey = _keys.ReadSigningKey();
+        return await Holds(signingKey).ReleaseClusterAsync(id, because, who, cancellationToken);
     }
 
     public void Dispose() => (_store as IDisposable)?.Dispose();

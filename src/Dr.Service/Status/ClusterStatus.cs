@@ -3,6 +3,7 @@ using Dr.Application.Status;
 using Dr.Catalogs;
 using Dr.Drills;
 using Dr.Findings;
+using Dr.Modules.Sources;
 using Dr.Proofs;
 using Dr.Protection;
 using Dr.Segments;
@@ -52,21 +53,20 @@ internal sealed record ClusterStatus
                 {
                     Sources = FollowStatus.Extend(Protection.Sources, Followed),
                 },
+                Logs,
                 Continuous,
                 Warnings,
                 At
             );
 
     /// <summary>Worst first.</summary>
-    public IReadOnlyList<ApplicationStatus> Applications =>
-        Protection is not { Applications.Count: > 0 }
-            ? []
-            : field ??= ApplicationStatus.Of(Protection, Logs, Verdict!.Findings, At);
+    public IReadOnlyList<ApplicationStatus> Applications => Verdict?.Applications ?? [];
 
-    private DatabaseReach Logs =>
+    private LogOverview Logs =>
         new(
             Followed.FirstOrDefault(status => status.Source == StreamIndex.Source)?.Newest,
-            [.. Protection!.Findings.Where(finding => finding.Code == Codes.Continuous.Damaged)]
+            [.. Protection!.Findings.Where(finding => finding.Code == Codes.Continuous.Damaged)],
+            0
         );
 
     /// <summary>The failed backups of this instance, newest first.</summary>

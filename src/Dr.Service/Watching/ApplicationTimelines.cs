@@ -1,5 +1,5 @@
-using Dr.Application.Status;
 using Dr.Errors;
+using Dr.Modules.Sources;
 using Dr.Protection;
 
 namespace Dr.Service.Watching;
@@ -9,14 +9,12 @@ internal sealed class ApplicationTimelines(ClusterCatalogs catalogs, TimeProvide
 {
     private static readonly TimeSpan s_kept = TimeSpan.FromMinutes(1);
 
-    private readonly Dictionary<
-        (ClusterName, string),
-        (DateTimeOffset At, Task<ApplicationTimeline> Reading)
-    > _recent = [];
+    private readonly Dictionary<(ClusterName, string), (DateTimeOffset At, Task<RestorableMoments> Reading)> _recent =
+    [];
     private readonly Lock _lock = new();
 
     /// <exception cref="DrException">The store cannot be read.</exception>
-    public Task<ApplicationTimeline> ReadAsync(ClusterProtection seen, string application)
+    public Task<RestorableMoments> ReadAsync(ClusterProtection seen, string application)
     {
         lock (_lock)
         {
@@ -34,8 +32,13 @@ internal sealed class ApplicationTimelines(ClusterCatalogs catalogs, TimeProvide
                     now,
                     Task.Run(() =>
                         catalogs
-                            .ApplicationsOf(seen.Cluster)
-                            .ReadTimelineAsync(application, seen.Listing, CancellationToken.None)
+                            .ProtectionOf(seen.Cluster)
+                            .ReadMomentsAsync(
+                                catalogs.Of(seen.Cluster),
+                                seen.Listing,
+                                application,
+                                CancellationToken.None
+                            )
                     )
                 );
             }

@@ -4,9 +4,7 @@ using Dr.Application.Status;
 using Dr.Catalogs;
 using Dr.Drills;
 using Dr.Errors;
-using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
-using Dr.Protection;
 using Dr.Segments;
 using Dr.Signing;
 using Dr.Sources.Volumes.Format;
@@ -20,11 +18,8 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, ProgramEnvi
     // Callers poll again soon, and one lost object must not delay every poll for minutes.
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(20);
 
-    // A day of one source takes about 15 requests. Meanwhile the follower reports the end of its chain.
-    private static readonly TimeSpan s_listChangesEvery = TimeSpan.FromMinutes(15);
-
     private readonly ConcurrentDictionary<ClusterName, (string Keys, Catalog Catalog)> _catalogs = new();
-    private readonly ConcurrentDictionary<ClusterName, ListedChanges> _changes = new();
+    private readonly ConcurrentDictionary<ClusterName, ProtectionReader> _protection = new();
     private readonly ConcurrentDictionary<ClusterName, KnownPoints> _known = new();
     private readonly IObjectReader _reader = ConfiguredStore.OpenReader(Impatient(configuration.Store), environment);
 
@@ -57,47 +52,14 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, ProgramEnvi
             new ConfiguredKeys(configuration, environment.Variable).ReadTrusted()
         );
 
-    /// <inheritdoc cref="RestoreReach.AddTo"/>
-    public async Task<ClusterProtection> AddReachAsync(
-        ClusterOptions cluster,
-        ClusterProtection seen,
-        CancellationToken cancellationToken
-    )
-    {
-        var reach = new RestoreReach(configuration, cluster, environment);
-        var starts = reach.StartsIn(seen);
-        var listed = _changes.GetValueOrDefault(cluster.Name);
-        if (listed is null || seen.At - listed.At >= s_listChangesEvery || !listed.Starts.SequenceEqual(starts))
-        {
-            var runs = cluster.Continuous is null
-                ? []
-                : await reach.ReadChangesAsync(SegmentsOf(cluster.Name), starts, cancellationToken);
-            // The numbers of a week would take megabytes for each cluster.
-            runs =
-            [
-                .. runs.Select(run => run with { Chain = new(run.Chain.Source, run.Chain.Id, [run.Chain.Numbers[0]]) }),
-            ];
-            var databases = await reach.ReadDatabasesAsync(SegmentsOf(cluster.Name), seen.Listing, cancellationToken);
-            _changes[cluster.Name] = listed = new ListedChanges(
-                seen.At,
-                starts,
-                runs,
-                databases.Damage,
-                databases.LogBytes
-            );
-        }
-
-        seen = reach.AddTo(seen, listed.Runs).With(listed.Damage).WithLogs(listed.LogBytes);
-        return await ApplicationsOf(cluster.Name).AddToAsync(seen, cancellationToken);
-    }
-
-    /// <exception cref="KeyException">No trusted key is configured, or one cannot be read.</exception>
-    public ApplicationReader ApplicationsOf(ClusterName cluster) =>
-        new(
-            SourceModules.Of(environment),
-            _reader,
-            new StoreLayout(configuration.Store.Prefix, cluster),
-            Of(cluster).Trusted
+    public ProtectionReader ProtectionOf(ClusterName cluster) =>
+        _protection.GetOrAdd(
+            cluster,
+            name =>
+                new(configuration, configuration.Cluster($"{name}"), environment, _reader)
+                {
+                    IsCheckedHere = configuration.Identities.Count > 0,
+                }
         );
 
     /// <summary>It can only list them, because it trusts no key.</summary>
@@ -129,12 +91,4 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, ProgramEnvi
 
     private static StoreOptions Impatient(StoreOptions store) =>
         store.WithRetry(retry => retry.MaxTime > s_timeout ? retry with { MaxTime = s_timeout } : retry);
-
-    private sealed record ListedChanges(
-        DateTimeOffset At,
-        IReadOnlyList<(RecoveryPointId Id, string Source, DateTimeOffset Time)> Starts,
-        IReadOnlyList<SegmentRun> Runs,
-        IReadOnlyList<Finding> Damage,
-        long LogBytes
-    );
 }

@@ -96,22 +96,12 @@ internal sealed class ProtectionTracker(
         CancellationToken cancellationToken
     )
     {
-        var catalog = catalogs.Of(cluster.Name);
-        var listing = await catalog.ListAsync(cancellationToken);
-        var vanished = await catalogs.KnownOf(cluster.Name).CheckAsync(listing.Ids, cancellationToken);
-        var drills = await catalog.ListDrillsAsync(cancellationToken);
-        var seen = ClusterProtection
-            .Of(
-                cluster.Name,
-                listing,
-                drills.Drills,
-                cluster.Objective,
-                clock.GetUtcNow(),
-                isCheckedHere: configuration.Identities.Count > 0
-            )
-            .With([vanished, .. drills.Findings])
-            .WithRefillFrom(configuration.Copies is [var copy, ..] ? copy.Name : null);
-        return (await catalogs.AddReachAsync(cluster, seen, cancellationToken), drills.Drills);
+        var reading = await catalogs.ProtectionOf(cluster.Name).ReadAsync(catalogs.Of(cluster.Name), cancellationToken);
+        var vanished = await catalogs
+            .KnownOf(cluster.Name)
+            .CheckAsync(reading.Protection.Listing.Ids, cancellationToken);
+        var copy = configuration.Copies is [var first, ..] ? first.Name : null;
+        return (reading.Protection.With(vanished).WithRefillFrom(copy), reading.Drills);
     }
 
     private void Notify(Action<IProtectionObserver> report)

@@ -18,6 +18,14 @@ internal sealed record JobResult(ErrorCode? Code, string Text, string Hint = "")
     public static JobResult Of(ErrorCode? code, string text, IReadOnlyList<Finding> findings) =>
         new(code, text, findings.MaxBy(finding => finding.Severity)?.Hint ?? "") { Findings = findings };
 
+    /// <summary>The same for a check of a point. If it has found damage only in single applications, those have alerts, and the job is done.</summary>
+    public static JobResult OfCheck(ErrorCode? code, string text, IReadOnlyList<Finding> findings)
+    {
+        var damage = findings.Where(finding => finding.IsDamage).ToList();
+        var isOfApplications = damage.Count > 0 && damage.TrueForAll(finding => finding.Application is not null);
+        return Of(code == ErrorCode.Damaged && isOfApplications ? ErrorCode.Degraded : code, text, findings);
+    }
+
     /// <summary>The result of a job that threw this exception.</summary>
     public static JobResult Failure(Exception exception) =>
         exception switch

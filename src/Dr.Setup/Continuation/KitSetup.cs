@@ -7,12 +7,12 @@ using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
+using Dr.Modules.Sources;
 using Dr.Pipelines.Age;
 using Dr.Recovery;
 using Dr.Runs;
 using Dr.Setup.Discovery;
 using Dr.Setup.Keys;
-using Dr.Sources.Kubernetes.Capture;
 using Dr.Sources.Kubernetes.Model;
 
 namespace Dr.Setup.Continuation;
@@ -280,7 +280,7 @@ public sealed class KitSetup(
                 configuration,
                 environment
             );
-            foreach (var module in SourceModules.Of(environment))
+            foreach (var module in SourceModules.Of(environment).OfType<IApplicationData>())
             {
                 foreach (var failure in await module.AdmitSigningKeyAsync(storage, cancellationToken))
                 {

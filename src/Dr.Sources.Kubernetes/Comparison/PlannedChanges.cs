@@ -71,8 +71,8 @@ public sealed class PlannedChanges(
     public static void Reserve(JsonObject volume, PlannedClaim claim)
     {
         var spec = volume.ObjectAt("spec")!;
-        var space = claim.Name.Split('/')[0];
-        var name = claim.Name.Split('/')[1];
+        var space = ClaimName.Of(claim.Name).Namespace;
+        var name = ClaimName.Of(claim.Name).Name;
         volume["metadata"]!["name"] = claim.Volume;
         volume.ObjectAt("metadata")!.RemoveWithin("annotations", HeldClaims.LentBy);
         spec["claimRef"] = new JsonObject

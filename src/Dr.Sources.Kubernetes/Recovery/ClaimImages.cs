@@ -29,7 +29,7 @@ internal static class ClaimImages
 
     public static List<(string Claim, string Image)> In(ObjectArchive archive, IReadOnlyList<string> claims)
     {
-        var spaces = claims.Select(claim => claim.Split('/')[0]).ToHashSet();
+        var spaces = claims.Select(claim => ClaimName.Of(claim).Namespace).ToHashSet();
         var users = new ClaimUsers();
         var wanted = new List<StoredObject>();
         foreach (var stored in archive.ReadStored(entry => spaces.Contains(entry.Namespace ?? "")))

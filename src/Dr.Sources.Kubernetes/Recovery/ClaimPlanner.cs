@@ -295,5 +295,5 @@ internal sealed class ClaimPlanner(
     private static string PathOf(ObjectName claim) => $"{claim.Namespace}/{claim.Name}";
 
     private static ObjectName NameOf(PlannedClaim claim) =>
-        new(ApiTypes.Claims, claim.Name.Split('/')[0], claim.Name.Split('/')[1]);
+        new(ApiTypes.Claims, ClaimName.Of(claim.Name).Namespace, ClaimName.Of(claim.Name).Name);
 }

@@ -23,7 +23,7 @@ internal sealed class HoldAction(TargetCluster target, ReplacedObjects replaced)
             target.Inventory,
             replaced
         );
-        await WriteAsync(ApiTypes.Namespaces, claim => claim.Name.Split('/')[0]);
+        await WriteAsync(ApiTypes.Namespaces, claim => ClaimName.Of(claim.Name).Namespace);
         await WriteAsync(ApiTypes.Volumes, claim => claim.Volume);
         load.Adapt = claim => HeldClaims.Hold(claim, context.Plan.Run);
         await WriteAsync(ApiTypes.Claims, claim => claim.Name);

@@ -5,7 +5,6 @@ using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Restores;
 using Dr.Recovery;
-using Dr.Sources.Kubernetes.Capture;
 using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Planning;
 using Dr.Sources.Kubernetes.Selection;

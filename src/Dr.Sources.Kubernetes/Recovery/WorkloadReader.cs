@@ -20,7 +20,9 @@ internal sealed class WorkloadReader(
     /// <exception cref="ClusterException">Pods or workloads cannot be listed.</exception>
     public async Task<IReadOnlyList<Readiness>> ReadAsync(CancellationToken cancellationToken)
     {
-        var spaces = written.Select(name => name.Split('/')[1]).Union(claims.Select(claim => claim.Split('/')[0]));
+        var spaces = written
+            .Select(name => name.Split('/')[1])
+            .Union(claims.Select(claim => ClaimName.Of(claim).Namespace));
         var found = new List<Readiness>();
         foreach (var space in spaces)
         {

@@ -41,7 +41,7 @@ internal sealed class WorkloadsAction(TargetCluster target) : IStepAction
         var claims = context.Plan.Claims?.Where(claim => claim.HasFiles).Select(claim => claim.Name).ToHashSet() ?? [];
         var running = new List<string>();
         using var client = await target.ConnectAsync(cancellationToken);
-        foreach (var space in claims.Select(claim => claim.Split('/')[0]).Distinct())
+        foreach (var space in claims.Select(claim => ClaimName.Of(claim).Namespace).Distinct())
         {
             var pods = await new ObjectList(client, ApiTypes.Pods, space).SelectAsync(
                 pod =>

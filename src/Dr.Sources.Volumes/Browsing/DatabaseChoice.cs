@@ -26,7 +26,7 @@ internal sealed class DatabaseChoice(EngineCatalog engines, PointRepositories re
     public async Task<(StoredDatabase Database, VolumesFacts Facts)> ChooseAsync(CancellationToken cancellationToken)
     {
         var snapshots = _facts
-            .Snapshots.Where(snapshot => snapshot.Application() == request.Name.Split('/')[0])
+            .Snapshots.Where(snapshot => snapshot.Application() == ClaimName.Of(request.Name).Namespace)
             .ToList();
         var all = await new DatabaseListing(repositories, engines, _sandbox.Folder).ReadAsync(
             new(snapshots, 0),

@@ -13,6 +13,14 @@ internal static class SnapshotDoubts
             yield return $"{snapshot.Name} was not copied for this point; its files are from {HumanText.Time(snapshot.CapturedAt)}";
         }
 
+        if (snapshot.Fallback is { } fallback)
+        {
+            yield return $"the files of {snapshot.Name} are from {HumanText.Time(snapshot.CapturedAt)}, because {fallback}";
+        }
+        if (snapshot is { IsDamaged: false, Doubt: { } doubt })
+        {
+            yield return $"{snapshot.Name}: {doubt}";
+        }
         if (snapshot.IsIncomplete)
         {
             yield return $"the backup could not read all files of {snapshot.Name}";

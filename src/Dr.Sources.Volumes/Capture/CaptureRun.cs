@@ -1,5 +1,6 @@
 using Dr.Errors;
 using Dr.Modules.Sources;
+using Dr.Retention;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;
 using Dr.Sources.Volumes.Restic;
@@ -39,7 +40,7 @@ internal sealed class CaptureRun(
         var copy = new NamespaceCopy(options, context, survey, space, last);
         if (survey.Wanted.Count == 0)
         {
-            return await CommitAsync(copy, [], null, cancellationToken);
+            return await CommitAsync(site, copy, [], null, cancellationToken);
         }
 
         try
@@ -53,14 +54,14 @@ internal sealed class CaptureRun(
                 cancellationToken
             );
             var results = await copy.RunAsync(restics, checksPacks: kind == CaptureKind.Manual, cancellationToken);
-            var capture = await CommitAsync(copy, results, FailureOf(results), cancellationToken);
+            var capture = await CommitAsync(site, copy, results, FailureOf(results), cancellationToken);
             await EndMarkersAsync(copy, cancellationToken);
             return capture;
         }
         catch (DrException exception)
             when (exception is not (LeaseHeldException or StoreException { IsTransient: true }))
         {
-            return await CommitAsync(copy, copy.FailedWith(exception), exception, cancellationToken);
+            return await CommitAsync(site, copy, copy.FailedWith(exception), exception, cancellationToken);
         }
     }
 
@@ -86,6 +87,7 @@ internal sealed class CaptureRun(
     }
 
     private async Task<NamespaceCapture> CommitAsync(
+        VolumeSite site,
         NamespaceCopy copy,
         List<CopyResult> results,
         DrException? failure,
@@ -98,6 +100,7 @@ internal sealed class CaptureRun(
         {
             Id = RecoveryPointId.New(_startedAt, earlier is [var newest, ..] ? newest.Id : null, context.Random),
             Cluster = context.Cluster,
+            ClusterUid = site.ClusterUid,
             Namespace = space,
             Kind = failure is null ? kind : CaptureKind.Failed,
             StartedAt = CaptureEntry.Truncate(_startedAt),
@@ -120,6 +123,10 @@ internal sealed class CaptureRun(
             IsRepositoryLost = isLost,
             Failure = failure,
         };
+        if (kind != CaptureKind.Point)
+        {
+            await new PruneGuard(_storage.Store, _storage.Layout).GuardDataAsync(_storage.Sign, cancellationToken);
+        }
         await CaptureLog.CommitAsync(_storage, capture, cancellationToken);
         return capture;
     }

@@ -104,7 +104,28 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
                 : null
         );
 
-    private string? Anomaly => Fresh is null ? null : Wanted.AnomalyOf(Fresh, IsHalfRestored);
+    // A claim that was created again with this one, and whose backup still has the files of its earlier volume.
+    private string? OutdatedSibling { get; init; }
+
+    private string? Anomaly =>
+        Fresh is null
+            ? null
+            : Wanted.AnomalyOf(Fresh, IsHalfRestored)
+                ?? (OutdatedSibling is null ? null : $"is now another PersistentVolume, like {OutdatedSibling}");
+
+    /// <summary>Claims that were created again together keep their old files together, so that no backup joins two lives.</summary>
+    public static List<CopyResult> InOneLife(List<CopyResult> results)
+    {
+        var outdated = results.Find(result => result.Snapshot is { IsOfReplacedVolume: true, Files: > 0 });
+        return results.ConvertAll(result =>
+            result.Wanted is { Earlier: { IsOfReplacedVolume: true, Files: > 0 }, IsAccepted: false, MayBeEmpty: false }
+                ? result with
+                {
+                    OutdatedSibling = outdated?.Name,
+                }
+                : result
+        );
+    }
 
     /// <summary>Whether the <see cref="IFileCopy"/> of a database can still be tried.</summary>
     public bool AllowsFileCopy(FoundDatabase found) =>

@@ -2,7 +2,6 @@ using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Sources;
-using Dr.Proofs;
 using Dr.Runs;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;
@@ -135,7 +134,7 @@ public sealed class NamespaceBackups(TimeProvider clock) : IDisposable
                 ? [.. entries.Select(entry => entry.Point)]
                 : await storage.Catalog().ReadRecentAsync(DateTimeOffset.MaxValue, cancellationToken);
         var site = await VolumeSite.ReadAsync(OptionsOf(context), context with { Recent = recent }, cancellationToken);
-        site.MayHaveDamage = entries.Any(entry => entry.State == PointState.Suspect);
+        site.Checked = entries;
         return site;
     }
 }

@@ -95,12 +95,12 @@ internal sealed class NamespaceCopy(
         var writer = new ResticWriter(_storage.Store, restic.Files) { BeforeLargeAsync = () => marker.Value };
 
         // After a repair, restic must look at every file to store the lost data again.
-        var isIntact = !survey.Site.MayHaveDamage && !indexes.ListsWithoutIndex.Any() && indexes.InUse.Any();
+        var isIntact = !survey.Site.MayHaveDamage(space) && !indexes.ListsWithoutIndex.Any() && indexes.InUse.Any();
         var nodes = new NodeCopies(options, context, survey, restic, writer, space, cancellationToken);
         var volumes = _volumes.ConvertAll(wanted => wanted with { TrustsEarlier = isIntact });
         var images = new ImageCopies(nodes, restic.Files, options.Engines, volumes);
         var copy = new ApplicationCopy(context, nodes, new ServerFinder(options, survey), images, cancellationToken);
-        var results = await copy.RunAsync(volumes);
+        var results = CopyResult.InOneLife(await copy.RunAsync(volumes));
         Findings.AddRange(nodes.Findings);
         if (options.PrecedesStop)
         {
@@ -118,7 +118,7 @@ internal sealed class NamespaceCopy(
                 is { } damage
         )
         {
-            Findings.Add(damage);
+            Findings.Add(ResticCheck.For(space, damage));
         }
 
         var isComplete = results.TrueForAll(result =>
@@ -149,7 +149,7 @@ internal sealed class NamespaceCopy(
         var stored = await restic.Files.ListAsync(ResticFile.Snapshots, cancellationToken);
         if (health.FindLostSnapshots(stored, exists, Earlier, context.Accepted.Contains(options.Name)) is { } loss)
         {
-            Findings.Add(loss);
+            Findings.Add(ResticCheck.For(space, loss));
             _volumes = [.. await health.WithStoredSnapshotsAsync(_volumes, stored, cancellationToken)];
         }
     }

@@ -32,10 +32,8 @@ internal sealed class PointVolumes
             .Select(entry => entry.Namespace)
             .Intersect(_current);
         var unprotectedSince = UnprotectedSince(now);
-        Facts = new VolumesFacts(
-            [.. _volumes.Select(volume => volume.Snapshot).OfType<VolumeSnapshot>()],
-            survey.NotProtected
-        )
+        var snapshots = _volumes.Select(volume => volume.Snapshot).OfType<VolumeSnapshot>().ToList();
+        Facts = new VolumesFacts(snapshots, survey.NotProtected)
         {
             ReplacedAt = survey.Site.Facts.ReplacedAt,
             Unaccepted = _volumes.Select(volume => volume.Unaccepted).OfType<VolumeSnapshot>().ToList() is [_, ..] found
@@ -51,6 +49,8 @@ internal sealed class PointVolumes
                 UnprotectedSince = unprotectedSince,
             },
             OldestCapture = survey.Wanted.Select(MomentOf).Append(unprotectedSince).Append(now).Min(),
+            ClusterUid = survey.Site.ClusterUid,
+            Ended = EndedClaim.Between(survey.Site.Facts, snapshots, now),
         };
     }
 

@@ -136,6 +136,7 @@ internal sealed class VolumeCopy(SessionHost node, EngineCatalog engines, Cluste
             Path = volume.Path ?? "",
             MountedType = volume.MountedType,
             StorageClass = volume.StorageClass,
+            RestoredFrom = volume.RestoredFrom ?? wanted.Earlier?.RestoredFrom,
             Placement =
                 cluster.PodsOf(volume).FirstOrDefault(pod => !pod.IsHelper)?.Placement ?? wanted.Earlier?.Placement,
             SnapshotPath = pass.SnapshotPath,

@@ -49,8 +49,8 @@ internal sealed record VolumeSelector(
     }
 
     public bool Matches(ClusterVolume volume) =>
-        (Namespace is null || Namespace == volume.Claim?.Split('/')[0])
-        && (Claim is null || Claim == volume.Claim?.Split('/')[1])
+        (Namespace is null || Namespace == volume.BoundTo?.Namespace)
+        && (Claim is null || Claim == volume.BoundTo?.Name)
         && (Volume is null || Volume == volume.Volume)
         && (StorageClass is null || StorageClass == volume.Content.TextAt("spec", "storageClassName"))
         && Labels.All(label => volume.Labels.GetValueOrDefault(label.Key) == label.Value);

@@ -1,10 +1,12 @@
 using System.Collections.Concurrent;
+using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Manifests;
 using Dr.Modules.Nodes;
 using Dr.Modules.Sources;
+using Dr.Proofs;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Format;
@@ -27,8 +29,17 @@ internal sealed class VolumeSite(VolumeOptions options, NodeLogin login, Cluster
     /// <summary>Of <see cref="Last"/>.</summary>
     public VolumesFacts Facts { get; } = last is null ? new([], 0) : VolumesFacts.Of(last.Manifest);
 
-    /// <summary>A recent point has failed a check, so a backup must not rely on the data of earlier snapshots.</summary>
-    public bool MayHaveDamage { get; set; }
+    /// <summary>See <see cref="ClusterLife.Uid"/>; null if the account may not read it.</summary>
+    public string? ClusterUid { get; private init; }
+
+    /// <summary>The last points, with their checks.</summary>
+    public IReadOnlyList<CatalogEntry> Checked { get; set; } = [];
+
+    /// <summary>Whether a recent check has failed, so that a backup must not rely on the data of earlier snapshots.</summary>
+    public bool MayHaveDamage(string application) =>
+        Checked.Any(entry =>
+            entry.ControlPlane == PointState.Suspect || entry.Damage.Any(damage => damage.Application == application)
+        );
 
     /// <exception cref="ClusterException">The API server cannot be reached, or refuses.</exception>
     public static async Task<VolumeSite> ReadAsync(
@@ -41,7 +52,10 @@ internal sealed class VolumeSite(VolumeOptions options, NodeLogin login, Cluster
         await api.RequireEtcdAsync(cancellationToken);
         var last = await FindLastAsync(context, cancellationToken);
         var cluster = await ClusterStorage.ReadAsync(api, needsNodes: last?.HasSharedData == true, cancellationToken);
-        return new VolumeSite(options, options.LoginWith(context.Configured), cluster, last);
+        return new VolumeSite(options, options.LoginWith(context.Configured), cluster, last)
+        {
+            ClusterUid = await ClusterStorage.FindUidAsync(api, cancellationToken),
+        };
     }
 
     /// <inheritdoc cref="ResticInstallation.RunAsync"/>

@@ -4,6 +4,7 @@ using Dr.Findings;
 using Dr.Infrastructure.Wording;
 using Dr.Manifests;
 using Dr.Modules.Sources;
+using Dr.Retention;
 using Dr.Runs;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;
@@ -52,6 +53,10 @@ internal sealed class VolumeSource(
         var facts = point.Facts with { IsInterim = isFirst && point.Facts.Captures!.Pending.Count > 0 };
         var password = facts.Volumes > 0 ? ResticPassword.Derive(_storage) : null;
         facts = facts with { PasswordId = password is null ? null : ResticPassword.IdOf(password) };
+        if (facts.Ended is not null)
+        {
+            await new PruneGuard(_storage.Store, _storage.Layout).GuardDataAsync(_storage.Sign, cancellationToken);
+        }
         var ofStore = password is null
             ? []
             : await CheckRepositoriesAsync(facts, found.Site.Facts, captures, cancellationToken);
@@ -149,11 +154,10 @@ internal sealed class VolumeSource(
         {
             var stored = listing[same.Key];
             var restic = restics.Open(same.Key, stored.Unused);
-            findings.Add(
-                stored.FindMissing(same) is { } missing
-                    ? ResticCheck.Damaged(restic.Files, missing)
-                    : await new ResticHealth(restic, _storage).CheckAsync(stored, cancellationToken)
-            );
+            var damage = stored.FindMissing(same) is { } missing
+                ? ResticCheck.Damaged(restic.Files, missing)
+                : await new ResticHealth(restic, _storage).CheckAsync(stored, cancellationToken);
+            findings.AddRange(damage is null ? [] : ResticCheck.ForEach(same, damage));
         }
 
         return [.. findings.OfType<Finding>()];

@@ -62,7 +62,9 @@ internal sealed class ClaimWorkloads(IReadOnlyList<JsonObject> workloads)
 
     /// <returns>Null if none uses the claim.</returns>
     public bool? WantsPodFor(string claim) =>
-        UsersOf(claim) is [_, ..] users ? !users.TrueForAll(user => IsScaledDown(user, claim.Split('/')[1])) : null;
+        UsersOf(claim) is [_, ..] users
+            ? !users.TrueForAll(user => IsScaledDown(user, ClaimName.Of(claim).Name))
+            : null;
 
     public IEnumerable<string> ImagesOf(string claim) =>
         UsersOf(claim)
@@ -72,7 +74,7 @@ internal sealed class ClaimWorkloads(IReadOnlyList<JsonObject> workloads)
 
     private List<JsonObject> UsersOf(string claim)
     {
-        var name = claim.Split('/')[1];
+        var name = ClaimName.Of(claim).Name;
         return
         [
             .. workloads.Where(item =>

@@ -53,6 +53,19 @@ public sealed record ClusterStorage(
         };
     }
 
+    /// <summary>See <see cref="Manifests.ClusterLife.Uid"/>; null if the account may not list namespaces.</summary>
+    public static async Task<string?> FindUidAsync(ApiClient api, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await KubeSystem.ReadUidAsync(api, cancellationToken);
+        }
+        catch (ClusterException exception) when (exception.Kind == ClusterErrorKind.Forbidden)
+        {
+            return null;
+        }
+    }
+
     public static async Task<IReadOnlyList<ClusterPod>> ReadPodsAsync(
         ApiClient api,
         CancellationToken cancellationToken
@@ -69,7 +82,7 @@ public sealed record ClusterStorage(
     {
         // why a list for one pod: the account of a backup may only list
         var path = ApiPath.With(
-            ApiPath.Of(ApiTypes.Pods, claim.Split('/')[0]),
+            ApiPath.Of(ApiTypes.Pods, ClaimName.Of(claim).Namespace),
             ("fieldSelector", only is null ? null : $"metadata.name={only.Split('/')[1]}")
         );
         var list = await api.GetJsonAsync($"list the pods of {claim}", path, cancellationToken);
@@ -136,6 +149,7 @@ public sealed record ClusterStorage(
         return new ClusterVolume(volume)
         {
             Claim = claim is null ? null : $"{wanted.TextAt("namespace")}/{wanted.TextAt("name")}",
+            RestoredFrom = claim.TextAt("metadata", "annotations", ClusterVolume.RestoredFromAnnotation),
             Labels = labels.DistinctBy(label => label.Key).ToDictionary(label => label.Key, label => $"{label.Value}"),
         };
     }

@@ -12,6 +12,9 @@ public sealed record ClusterVolume(JsonObject Content)
     /// <summary>No node has it. While the affinity of a volume requires it, no pod is scheduled for that volume, and no kubelet mounts it.</summary>
     public const string WaitingLabel = "dr-restore/waiting-for-data";
 
+    /// <summary>On a claim that has got the files of another cluster: the uid of that cluster.</summary>
+    public const string RestoredFromAnnotation = "dr-restore/restored-from";
+
     private static readonly string[] s_settings =
     [
         "accessModes",
@@ -32,6 +35,12 @@ public sealed record ClusterVolume(JsonObject Content)
     /// <summary><c>NAMESPACE/CLAIM</c>; null unless a claim is bound to it.</summary>
     public string? Claim { get; init; }
 
+    /// <summary>The parts of <see cref="Claim"/>.</summary>
+    public ClaimName? BoundTo => Claim is null ? null : ClaimName.Of(Claim);
+
+    /// <summary>See <see cref="RestoredFromAnnotation"/>; null without it.</summary>
+    public string? RestoredFrom { get; init; }
+
     /// <summary>Its own labels, and those of its claim.</summary>
     public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
 
@@ -41,7 +50,7 @@ public sealed record ClusterVolume(JsonObject Content)
     /// <summary>With whose volumes it is captured. A released volume stays with the namespace of its last claim.</summary>
     public string Namespace =>
         // The name becomes part of a key. A namespace is a DNS label, like the name of a cluster.
-        ClusterName.TryParse(Claim?.Split('/')[0] ?? Content.TextAt("spec", "claimRef", "namespace"), out var label)
+        ClusterName.TryParse(BoundTo?.Namespace ?? Content.TextAt("spec", "claimRef", "namespace"), out var label)
             ? $"{label}"
             : VolumeSnapshot.Unbound;
 

@@ -12,7 +12,7 @@ internal static class NodeRules
 
     /// <param name="claims">Each as <c>NAMESPACE/CLAIM</c>.</param>
     public static PodPlacement PlacementOf(JsonObject pod, IEnumerable<string> claims) =>
-        new(pod.TextAt("metadata", "name")!, [.. claims.Select(claim => claim.Split('/')[1])])
+        new(pod.TextAt("metadata", "name")!, [.. claims.Select(claim => ClaimName.Of(claim).Name)])
         {
             Owner = pod.ListAt("metadata", "ownerReferences")
                 .FirstOrDefault(owner => (bool?)owner.At("controller") == true)

@@ -46,7 +46,7 @@ internal sealed class LogFollower
     /// <summary>Of its last primary.</summary>
     public string Claim => _log.Subject.Split(':')[0];
 
-    public string Namespace => Claim.Split('/')[0];
+    public string Namespace => ClaimName.Of(Claim).Namespace;
 
     /// <summary>See <see cref="DatabaseServer.Key"/>; null while it has no primary.</summary>
     public string? ServerKey => _server?.Key;

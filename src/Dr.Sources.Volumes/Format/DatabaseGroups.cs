@@ -96,5 +96,5 @@ internal sealed record StoredServer(VolumeSnapshot Snapshot, SnapshotDatabase Da
     public bool IsRelatedTo(StoredServer other) =>
         Member.Group == other.Member.Group
         && Database.Engine == other.Database.Engine
-        && Snapshot.Name.Split('/')[0] == other.Snapshot.Name.Split('/')[0];
+        && Snapshot.Application() == other.Snapshot.Application();
 }

@@ -48,8 +48,11 @@ internal sealed record LogFacts(DateTimeOffset Since, long FileSize, IReadOnlyLi
     {
         var family = member.Scope is { Length: > 0 } scope ? scope : DatabaseGroups.WithoutOrdinal(claim);
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{family}\n{path}\n{member.Group}"));
-        return $"{claim.Split('/')[0]}.{Convert.ToHexStringLower(hash, 0, 6)}";
+        return $"{ClaimName.Of(claim).Namespace}.{Convert.ToHexStringLower(hash, 0, 6)}";
     }
+
+    /// <summary>The namespace in the name of a log.</summary>
+    public static string ApplicationOf(string stream) => stream.Split('.')[0];
 
     /// <summary>Whether a backup of this log's database was taken during the chain, and not on a branch that a failover has abandoned.</summary>
     public bool Continues(StoredServer server)

@@ -34,6 +34,9 @@ public sealed record NamespaceCapture
 
     public required ClusterName Cluster { get; init; }
 
+    /// <summary>See <see cref="Manifests.ClusterLife.Uid"/>; null if it is not known.</summary>
+    public string? ClusterUid { get; init; }
+
     public required string Namespace { get; init; }
 
     public required CaptureKind Kind { get; init; }

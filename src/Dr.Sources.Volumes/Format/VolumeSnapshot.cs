@@ -42,6 +42,19 @@ public sealed record VolumeSnapshot
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsOfNewClaim { get; init; }
 
+    /// <summary>For a restore: why it is from an earlier backup than the point's. Otherwise null.</summary>
+    public string? Fallback { get; init; }
+
+    /// <summary>For a restore: why it has not passed the checks that the user expects. Otherwise null.</summary>
+    public string? Doubt { get; init; }
+
+    /// <summary>For a restore: the <see cref="Doubt"/> is damage in its repository.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsDamaged { get; init; }
+
+    /// <summary>The uid of another cluster, if Dr had restored its claim from there. Otherwise null.</summary>
+    public string? RestoredFrom { get; init; }
+
     /// <summary>Of the names, sizes, times and inodes of its files, if none changed during the copy. Otherwise null.</summary>
     public string? ListingDigest { get; init; }
 
@@ -147,7 +160,7 @@ public sealed record VolumeSnapshot
     public bool IsOfMoment(DateTimeOffset time) => Moment is { } moment && CaptureEntry.Truncate(moment) == time;
 
     /// <summary>Its namespace, or <see cref="Unbound"/>.</summary>
-    public string Application() => Name.Split('/')[0];
+    public string Application() => ClaimName.Of(Name).Namespace;
 
     public bool IsUnbound() => Application() == Unbound;
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using Dr.Manifests;
 using Dr.Modules.Topology;
@@ -10,6 +11,9 @@ namespace Dr.Sources.Volumes.Format;
 public sealed record VolumesFacts(IReadOnlyList<VolumeSnapshot> Snapshots, int NotProtected, string? PasswordId = null)
 {
     public const string Source = RestoreParts.Volumes;
+
+    // A status asks for the facts of each point several times, and they may list hundreds of volumes.
+    private static readonly ConditionalWeakTable<Manifest, VolumesFacts> s_read = [];
 
     /// <summary>The password of the restic repository, as one line.</summary>
     public static ArtifactName PasswordArtifact { get; } = ArtifactName.Parse("volumes/password");
@@ -32,6 +36,12 @@ public sealed record VolumesFacts(IReadOnlyList<VolumeSnapshot> Snapshots, int N
             is [_, ..] points
             ? points
             : null;
+
+    /// <inheritdoc cref="Manifests.ClusterLife.Uid"/>
+    public string? ClusterUid { get; init; }
+
+    /// <summary>The claims that have ended recently; null if none has.</summary>
+    public IReadOnlyList<EndedClaim>? Ended { get; init; }
 
     /// <summary>Null for a point of a release that had no captures.</summary>
     public PointCaptures? Captures { get; init; }
@@ -67,7 +77,11 @@ public sealed record VolumesFacts(IReadOnlyList<VolumeSnapshot> Snapshots, int N
     /// <summary>Without snapshots if the point lacks the source.</summary>
     /// <exception cref="Errors.IntegrityException">The facts cannot be read.</exception>
     public static VolumesFacts Of(Manifest manifest) =>
-        SourceFacts.Read<VolumesFacts>(manifest.Sources, Source, $"the manifest of {manifest.Id}") ?? new([], 0);
+        s_read.GetValue(
+            manifest,
+            _ =>
+                SourceFacts.Read<VolumesFacts>(manifest.Sources, Source, $"the manifest of {manifest.Id}") ?? new([], 0)
+        );
 
     private static IEnumerable<string> HomesOf(VolumeSnapshot snapshot) =>
         (snapshot.Databases ?? []).Select(database => database.PartOf ?? snapshot.Name);

@@ -19,7 +19,11 @@ public sealed class LogHistory(
     /// <summary>Waits until the logs of a namespace are stored up to a time.</summary>
     /// <returns>False if they are not.</returns>
     public Task<bool> CatchUpAsync(string space, DateTimeOffset time, CancellationToken cancellationToken) =>
-        _index.AwaitAsync(end => end.Stream is not null && end.Subject.Split('/')[0] == space, time, cancellationToken);
+        _index.AwaitAsync(
+            end => end.Stream is not null && ClaimName.Of(end.Subject).Namespace == space,
+            time,
+            cancellationToken
+        );
 
     /// <param name="scope"><c>NAMESPACE/CLAIM</c>, a namespace, or empty for all.</param>
     /// <exception cref="Errors.DrException">A segment with events is damaged, or no identity opens it.</exception>
@@ -33,7 +37,7 @@ public sealed class LogHistory(
         await _index.AwaitAsync(_ => false, null, cancellationToken);
         foreach (
             var stream in await segments.Listing.ListStreamsAsync(
-                scope.Length == 0 ? "" : $"{scope.Split('/')[0]}.",
+                scope.Length == 0 ? "" : $"{ClaimName.Of(scope).Namespace}.",
                 cancellationToken
             )
         )

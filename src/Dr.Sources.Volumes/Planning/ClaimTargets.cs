@@ -112,7 +112,7 @@ internal static class ClaimTargets
         };
 
     private static bool HasOwnName(PlannedClaim claim, VolumeSnapshot snapshot) =>
-        claim.Volume == snapshot.Volume || claim.Volume == $"{snapshot.Volume}-{claim.Name.Split('/')[0]}";
+        claim.Volume == snapshot.Volume || claim.Volume == $"{snapshot.Volume}-{ClaimName.Of(claim.Name).Namespace}";
 
     // A static volume gets the same name when it is deployed again. One that this run creates has no uid yet.
     // The volume with which a restore has refilled a claim is its own.

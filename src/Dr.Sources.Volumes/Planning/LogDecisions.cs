@@ -44,11 +44,11 @@ internal static class LogDecisions
     private static Finding? OlderFiles(RestorePlan plan, PlannedDatabase database, RestoreSource.FromPoint source)
     {
         var volumes = plan.RequiredVolumes;
-        var space = database.First.Name.Split('/')[0];
+        var space = ClaimName.Of(database.First.Name).Namespace;
         var older = volumes
             .Destinations()
             .Select(target => target.Snapshot)
-            .Where(snapshot => snapshot.Name.Split('/')[0] == space && !volumes.HasOnlyLogged(snapshot.Name))
+            .Where(snapshot => snapshot.Application() == space && !volumes.HasOnlyLogged(snapshot.Name))
             .ToList();
         if (older.Count == 0)
         {

@@ -44,12 +44,12 @@ public sealed record PlannedDatabase(IReadOnlyList<PlannedServer> Servers)
 
     /// <summary>In the target.</summary>
     [JsonIgnore]
-    public string Namespace => First.Claim.Split('/')[0];
+    public string Namespace => ClaimName.Of(First.Claim).Namespace;
 
     [JsonIgnore]
     public bool IsClone =>
         !First.Name.StartsWith($"{VolumeSnapshot.Unbound}/", StringComparison.Ordinal)
-        && Namespace != First.Name.Split('/')[0];
+        && Namespace != ClaimName.Of(First.Name).Namespace;
 
     /// <summary>As the point names them.</summary>
     [JsonIgnore]

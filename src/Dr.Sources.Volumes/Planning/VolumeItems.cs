@@ -157,10 +157,15 @@ internal static class VolumeItems
                 "the point has only its snapshot of an earlier backup"
             )
             .AtBest(
+                snapshot.Fallback is null || volumes.HasOnlyLogged(snapshot.Name) ? ItemState.Reached : ItemState.Older,
+                snapshot.Fallback
+            )
+            .AtBest(
                 snapshot.IsIncomplete ? ItemState.NotChecked : ItemState.Reached,
                 "the backup could not read all its files"
             )
             .AtBest(snapshot.Inconsistency is null ? ItemState.Reached : ItemState.NotChecked, snapshot.Inconsistency)
+            .AtBest(snapshot.Doubt is null ? ItemState.Reached : ItemState.NotChecked, snapshot.Doubt)
             .AtBest(
                 left.Count == 0 ? ItemState.Reached : ItemState.NotChecked,
                 $"its database also has files on {string.Join(", ", left)}, and works only if they are restored from this point too"

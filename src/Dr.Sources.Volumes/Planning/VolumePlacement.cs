@@ -29,7 +29,7 @@ internal sealed class VolumePlacement(
     {
         foreach (var fill in plan.Fills.Where(fill => !_chosen.ContainsKey(fill.Claim)))
         {
-            var space = fill.Claim.Split('/')[0];
+            var space = ClaimName.Of(fill.Claim).Namespace;
             var live = cluster.Pods.FirstOrDefault(pod =>
                 pod is { IsEnding: false, IsHelper: false } && pod.Claims.Contains(fill.Claim)
             );
@@ -61,7 +61,7 @@ internal sealed class VolumePlacement(
     // No rule is absolute, because a volume with its files is worth more than none. The wait for the workloads reports a pod that cannot run.
     private string? Best(VolumeFill fill, PodPlacement pod, string? assigned, List<string> claims)
     {
-        var space = fill.Claim.Split('/')[0];
+        var space = ClaimName.Of(fill.Claim).Namespace;
         var former = FormerNode(fill);
         return (
             from node in cluster.Nodes
@@ -112,10 +112,10 @@ internal sealed class VolumePlacement(
             [
                 .. from other in plan.Fills
                 where
-                    other.Claim.Split('/')[0] == fill.Claim.Split('/')[0]
+                    ClaimName.Of(other.Claim).Namespace == ClaimName.Of(fill.Claim).Namespace
                     && other.Snapshot.Node == fill.Snapshot.Node
                     && other.Snapshot.Placement is null
-                select other.Claim.Split('/')[1],
+                select ClaimName.Of(other.Claim).Name,
             ]
         )
         {

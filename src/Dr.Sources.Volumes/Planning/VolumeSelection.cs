@@ -47,7 +47,7 @@ internal static class VolumeSelection
                     ("PERSISTENTVOLUMECLAIM" or "PERSISTENTVOLUMECLAIMS" or "PVC", [var space, var name]) => claim
                         == $"{space}/{name}",
                     ("PERSISTENTVOLUME" or "PERSISTENTVOLUMES" or "PV", [var name]) => volume == name,
-                    ("NAMESPACE" or "NAMESPACES" or "NS", [var space]) => claim.Split('/')[0] == space,
+                    ("NAMESPACE" or "NAMESPACES" or "NS", [var space]) => ClaimName.Of(claim).Namespace == space,
                     _ => false,
                 }
             );

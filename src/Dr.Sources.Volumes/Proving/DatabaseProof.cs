@@ -1,4 +1,5 @@
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
 using Dr.Modules.Sandboxes;
@@ -25,6 +26,9 @@ internal sealed class DatabaseProof(
 
     private readonly TimeProvider _clock = context.Sandbox.Clock;
     private readonly VolumesFacts _facts = VolumesFacts.Of(context.Manifest);
+
+    // By application.
+    private readonly Dictionary<string, Finding> _failures = [];
 
     public static string CacheIn(Sandbox sandbox) => Path.Combine(sandbox.Folder, "restic-cache");
 
@@ -59,8 +63,9 @@ internal sealed class DatabaseProof(
             IsWaiting = bytes >= Large ? isAfterLarge : used < limit / 2,
         };
 
-    /// <exception cref="DrException">The store failed, or its data is damaged.</exception>
-    public async Task<ProvenItems> RunAsync(CancellationToken cancellationToken)
+    /// <param name="failed">The applications whose files cannot be read.</param>
+    /// <exception cref="DrException">The store failed.</exception>
+    public async Task<ProvenItems> RunAsync(IReadOnlySet<string> failed, CancellationToken cancellationToken)
     {
         if (_facts.Volumes == 0)
         {
@@ -71,13 +76,33 @@ internal sealed class DatabaseProof(
             ? (await catalog.ListAsync(cancellationToken)).DatabaseHistory()
             : new([]);
         var repositories = new PointRepositories(tools, source, CacheIn(context.Sandbox), cancellationToken);
-        var databases = await new DatabaseListing(repositories, engines, context.Sandbox.Folder).ReadAsync(
-            _facts,
-            history,
-            cancellationToken
-        );
-        return await ProveAsync(databases, repositories, history, cancellationToken);
+        var listing = new DatabaseListing(repositories, engines, context.Sandbox.Folder);
+        var databases = new List<StoredDatabase>();
+        foreach (
+            var same in _facts.Snapshots.GroupBy(snapshot => snapshot.Application()).ExceptBy(failed, same => same.Key)
+        )
+        {
+            try
+            {
+                databases.AddRange(
+                    await listing.ReadAsync(_facts with { Snapshots = [.. same] }, history, cancellationToken)
+                );
+            }
+            catch (DrException exception) when (ApplicationFailure.IsOwn(exception))
+            {
+                _failures.TryAdd(same.Key, ApplicationFailure.Of(same.Key, exception));
+            }
+        }
+        var (rows, findings) = await ProveAsync(databases, repositories, history, cancellationToken);
+        // A database without a row would count as deleted.
+        var untried = StoredDatabase
+            .Of(_facts, engines)
+            .Where(database => failed.Contains(database.Snapshot.Application()) || HasFailed(database))
+            .Select(database => database.Row);
+        return new([.. rows.UnionBy(untried, row => row.Source)], [.. findings, .. _failures.Values]);
     }
+
+    private bool HasFailed(StoredDatabase database) => _failures.ContainsKey(database.Snapshot.Application());
 
     private async Task<ProvenItems> ProveAsync(
         List<StoredDatabase> databases,
@@ -86,19 +111,11 @@ internal sealed class DatabaseProof(
         CancellationToken cancellationToken
     )
     {
-        var programs = new EnginePrograms(context.Options, context.Programs, _clock);
-        var batches = new FileBatches(
-            repositories,
-            context.Sandbox,
-            programs,
-            databases,
-            context.Options.Deadline / 20
-        );
-        var trial = new DatabaseTrial(repositories, _facts, context.Sandbox, engines, programs, batches);
+        var trial = CreateTrial(databases, repositories);
         var report = new DatabaseRows(context.Manifest, history, _clock.GetUtcNow());
         using var budget = new CancellationTokenSource(context.Options.Deadline / 2, _clock);
         var hasLargeStarted = false;
-        foreach (var database in InTurn(databases, history))
+        foreach (var database in InTurn(databases, history).Where(database => !HasFailed(database)))
         {
             var isGuess = database.Snapshot.Consistency == Consistency.Unknown;
             var obstacle =
@@ -140,11 +157,29 @@ internal sealed class DatabaseProof(
                 );
                 report.Add(database, verdict, hadTurn: !hasLargeStarted);
             }
+            catch (DrException exception) when (ApplicationFailure.IsOwn(exception))
+            {
+                var application = database.Snapshot.Application();
+                _failures.TryAdd(application, ApplicationFailure.Of(application, exception));
+            }
 
             hasLargeStarted |= database.Bytes >= Large;
         }
 
         return report.Items;
+    }
+
+    private DatabaseTrial CreateTrial(List<StoredDatabase> databases, PointRepositories repositories)
+    {
+        var programs = new EnginePrograms(context.Options, context.Programs, _clock);
+        var batches = new FileBatches(
+            repositories,
+            context.Sandbox,
+            programs,
+            databases,
+            context.Options.Deadline / 20
+        );
+        return new(repositories, _facts, context.Sandbox, engines, programs, batches);
     }
 
     private EngineVerdict? FindLimit(StoredDatabase database, bool isLate)

@@ -14,13 +14,15 @@ internal sealed class DatabaseRows(Manifest manifest, DatabaseHistory history, D
     private readonly List<(string Claim, ProofRow Row)> _rows = [];
     private readonly List<Finding> _findings = [];
 
-    /// <summary>An inconsistent volume has a row of its own, unless a database on it shows that already.</summary>
+    /// <summary>An inconsistent or abnormal volume has a row of its own, unless a database on it shows that already.</summary>
     public ProvenItems Items =>
         new(
             [
                 .. _rows.Select(pair => pair.Row).OrderBy(row => row.Source, StringComparer.Ordinal),
                 .. manifest
-                    .Findings.Where(PointGaps.IsInconsistency)
+                    .Findings.Where(finding =>
+                        PointGaps.IsInconsistency(finding) || finding.Code == Codes.Volumes.Abnormal
+                    )
                     .ExceptBy(
                         _rows.Where(pair => pair.Row.IsUnusableItem()).Select(pair => pair.Claim),
                         finding => finding.Subject

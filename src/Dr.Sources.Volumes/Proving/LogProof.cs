@@ -10,6 +10,7 @@ using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Logs;
 using Dr.Sources.Volumes.Restic;
+using Dr.Sources.Volumes.Timelines;
 
 namespace Dr.Sources.Volumes.Proving;
 
@@ -157,20 +158,18 @@ internal sealed class LogProof(
         var first = (await _logs.Segments.FirstIntactAsync(chain.Segments, chain.Segments.Numbers, cancellationToken))!;
         var oldest = _clock.GetUtcNow().AddSeconds(-chain.Last.KeepSeconds);
         IReadOnlyList<VolumeSnapshot>? found = null;
-        await foreach (
-            var snapshots in new EarlierBackups(source).ListAsync(
+        foreach (
+            var (candidate, snapshots) in await EarlierBackups.ReadAsync(
+                source,
                 chain,
-                DateTimeOffset.MaxValue,
                 allCaptures: false,
                 cancellationToken
             )
         )
         {
+            var start = candidate.Server;
             // The log of an old backup may have been pruned.
-            if (
-                chain.BaseIn(snapshots) is { } start
-                && (found is null || start.Moment > oldest || start.LogEnd!.Offset >= first.From.Offset)
-            )
+            if (found is null || start.Moment > oldest || candidate.IsWithin(first))
             {
                 found = snapshots;
                 if (start.Moment < own)

@@ -16,6 +16,8 @@ namespace Dr.Sources.Volumes.Proving;
 /// <summary>Checks the structure of the repositories, reads a part of their data, and restores a sample of the point's files.</summary>
 internal sealed class ProveAction(VolumeTools tools, RestoreSource.FromPoint source, TimeProvider clock) : IStepAction
 {
+    private readonly List<Finding> _findings = [];
+
     public string Name => VolumesSteps.Prove;
 
     public bool RerunOnResume => true;
@@ -45,19 +47,22 @@ internal sealed class ProveAction(VolumeTools tools, RestoreSource.FromPoint sou
         var listing = await VolumesListing.ReadAsync(source.Reader.Store, source.Reader.Layout, cancellationToken);
         var byRepository = snapshots.GroupBy(snapshot => snapshot.Repository).ToList();
         var part = rotation.PartOf(byRepository.Sum(same => listing[same.Key].Sizes.Values.Sum()));
+        _findings.Clear();
         foreach (var same in byRepository)
         {
             context.Report($"checking {same.Key}");
             var restic = await repositories.OpenAsync(same.First());
-            if (
-                await FindDamageAsync(restic, listing[same.Key].Sizes, [.. same], part, cancellationToken) is { } damage
-            )
+            var sizes = listing[same.Key].Sizes;
+            var known = _findings.Count;
+            await TryAsync(
+                same,
+                async () => _findings.AddRange(await FindDamageAsync(restic, sizes, [.. same], part, cancellationToken))
+            );
+            if (_findings.Count > known)
             {
-                await RefusePrunedAsync(restic, listing[same.Key].Sizes.Keys, cancellationToken);
-                return StepOutcome.Of("damaged", damage);
+                await RefusePrunedAsync(restic, sizes.Keys, cancellationToken);
             }
         }
-
         var observation = await ObserveAsync(repositories, listing, rotation, link, context.Folder, cancellationToken);
         return StepOutcome.With(
             $"part {part} of the data read, {HumanText.Count(observation.Files, "file")} restored",
@@ -65,9 +70,26 @@ internal sealed class ProveAction(VolumeTools tools, RestoreSource.FromPoint sou
             {
                 CheckedPart = part,
             },
-            []
+            [.. _findings]
         );
     }
+
+    /// <summary>A failure costs only the applications of these snapshots their proof.</summary>
+    private async Task TryAsync(IEnumerable<VolumeSnapshot> snapshots, Func<Task> check)
+    {
+        try
+        {
+            await check();
+        }
+        catch (DrException exception) when (ApplicationFailure.IsOwn(exception))
+        {
+            var applications = snapshots.Select(snapshot => snapshot.Application()).Distinct();
+            _findings.AddRange(applications.Select(application => ApplicationFailure.Of(application, exception)));
+        }
+    }
+
+    private bool HasPassed(VolumeSnapshot snapshot) =>
+        _findings.TrueForAll(finding => finding.Application != snapshot.Application());
 
     private async Task<VolumesObservation> ObserveAsync(
         PointRepositories repositories,
@@ -79,7 +101,7 @@ internal sealed class ProveAction(VolumeTools tools, RestoreSource.FromPoint sou
     )
     {
         var snapshots = VolumesFacts.Of(source.Point.Manifest).Snapshots;
-        var volumes = rotation.Volumes(snapshots).ToList();
+        var volumes = rotation.Volumes([.. snapshots.Where(HasPassed)]).ToList();
         var (files, startSeconds) = await RestoreSampleAsync(
             repositories,
             rotation,
@@ -90,12 +112,18 @@ internal sealed class ProveAction(VolumeTools tools, RestoreSource.FromPoint sou
         );
         var measuring = new RestoreCosts(repositories, listing, folder, clock, tools.Random);
         var costs = new List<VolumeCost>();
-        foreach (var snapshot in snapshots)
+        foreach (var snapshot in snapshots.Where(HasPassed))
         {
-            costs.Add(await measuring.MeasureAsync(snapshot, startSeconds, cancellationToken));
+            await TryAsync(
+                [snapshot],
+                async () => costs.Add(await measuring.MeasureAsync(snapshot, startSeconds, cancellationToken))
+            );
         }
-
-        return new([.. volumes.Select(snapshot => snapshot.Volume)], files.Count, files.Sum(file => file.Size))
+        return new(
+            [.. volumes.Where(HasPassed).Select(snapshot => snapshot.Volume)],
+            files.Count,
+            files.Sum(file => file.Size)
+        )
         {
             Times = new(RestoreCosts.Schedule(costs, link.BytesPerSecond ?? RestoreTimes.AssumedRate))
             {
@@ -117,7 +145,13 @@ internal sealed class ProveAction(VolumeTools tools, RestoreSource.FromPoint sou
     {
         var files = new List<SnapshotFile>();
         var times = new List<TimeSpan>();
-        foreach (var snapshot in volumes)
+        foreach (var snapshot in volumes.Where(HasPassed))
+        {
+            await TryAsync([snapshot], () => RestoreOneAsync(snapshot));
+        }
+        return (files, times.DefaultIfEmpty().Min().TotalSeconds);
+
+        async Task RestoreOneAsync(VolumeSnapshot snapshot)
         {
             var restic = await repositories.OpenAsync(snapshot);
             var (startedAt, busy) = (clock.GetTimestamp(), link.Busy);
@@ -135,11 +169,9 @@ internal sealed class ProveAction(VolumeTools tools, RestoreSource.FromPoint sou
             files.AddRange(sample);
             times.Add(clock.GetElapsedTime(startedAt) - (link.Busy - busy));
         }
-
-        return (files, times.DefaultIfEmpty().Min().TotalSeconds);
     }
 
-    private static async Task<Finding?> FindDamageAsync(
+    private static async Task<IEnumerable<Finding>> FindDamageAsync(
         LocalRestic restic,
         Dictionary<ResticFile, long> stored,
         List<VolumeSnapshot> snapshots,
@@ -150,9 +182,10 @@ internal sealed class ProveAction(VolumeTools tools, RestoreSource.FromPoint sou
         var needed = snapshots
             .Select(snapshot => new ResticFile(ResticFile.Snapshots, snapshot.Snapshot))
             .Prepend(ResticFile.Configuration);
-        return needed.Except(stored.Keys).ToList() is [var missing, ..]
+        var damage = needed.Except(stored.Keys).ToList() is [var missing, ..]
             ? ResticCheck.Damaged(restic.Files, $"{missing} is missing")
             : await ResticCheck.RunAsync(restic, part, cancellationToken);
+        return damage is null ? [] : ResticCheck.ForEach(snapshots, damage);
     }
 
     // A proof takes no lease, so a prune may remove files that the check has listed.

@@ -12,7 +12,7 @@ namespace Dr.Sources.Volumes.Recovery;
 internal sealed class ClaimMounts(ApiClient api, StepContext context, TargetNodes nodes)
 {
     public static ObjectName NameOf(RunId run, string claim) =>
-        new(ApiTypes.Pods, claim.Split('/')[0], HelperPod.NameOf(HeldClaims.HelperPrefix, $"{run} {claim}"));
+        new(ApiTypes.Pods, ClaimName.Of(claim).Namespace, HelperPod.NameOf(HeldClaims.HelperPrefix, $"{run} {claim}"));
 
     public static bool IsHelperOf(RunId run, ClusterPod pod) =>
         pod.Claims is [var claim] && pod.Name.Split('/')[1] == NameOf(run, claim).Name;
@@ -40,7 +40,7 @@ internal sealed class ClaimMounts(ApiClient api, StepContext context, TargetNode
         node = attached is null
             ? node
             : await api.FindAsync(new ObjectName(ApiTypes.Nodes, null, attached), cancellationToken);
-        var description = pod.Describe(claim.Split('/')[1], await nodes.FindImageAsync(), node) with
+        var description = pod.Describe(ClaimName.Of(claim).Name, await nodes.FindImageAsync(), node) with
         {
             Nodes = attached is null ? nodes.Allowed : [attached],
         };

@@ -88,7 +88,7 @@ internal sealed class DatabasePlanner(
         };
     }
 
-    private static string NamespaceOf(string claim) => claim.Split('/')[0];
+    private static string NamespaceOf(string claim) => ClaimName.Of(claim).Namespace;
 
     // The user's own procedure may need the files as they were stored. With replicas or an archive, that deserves a warning.
     private static bool IsLeftToHook(List<StoredServer> group) =>
@@ -148,7 +148,7 @@ internal sealed class DatabasePlanner(
             .Select(other => _claims.GetValueOrDefault(other.Snapshot.Name))
             .OfType<string>()
             .FirstOrDefault(name);
-        var claim = _claims.GetValueOrDefault(name, $"{NamespaceOf(restored)}/{name.Split('/')[1]}");
+        var claim = _claims.GetValueOrDefault(name, $"{NamespaceOf(restored)}/{ClaimName.Of(name).Name}");
         return new(name, claim, server.Database) { Placement = server.Snapshot.Placement, Images = [.. images[name]] };
     }
 

@@ -12,7 +12,7 @@ internal static class FailedDatabases
     public static VolumesRestorePlan Mark(VolumesRestorePlan plan, CatalogListing listing, RecoveryPoint point)
     {
         var failed = FailedIn(listing, point);
-        return plan.WithSnapshots(snapshot => Mark(snapshot, failed));
+        return plan.WithSnapshots(snapshot => snapshot.Fallback is null ? Mark(snapshot, failed) : snapshot);
     }
 
     // A snapshot that was captured after the point has the damage that a proof has found up to then.

@@ -4,6 +4,7 @@ using Dr.Segments;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Logs;
 using Dr.Sources.Volumes.Planning;
+using Dr.Sources.Volumes.Timelines;
 
 namespace Dr.Sources.Volumes.Recovery;
 
@@ -176,17 +177,17 @@ internal sealed class LogPlanner
             .Snapshots.Where(snapshot => snapshot.Databases is [_])
             .Select(snapshot => snapshot.Uid)
             .ToHashSet();
-        await foreach (
-            var snapshots in new EarlierBackups(_source).ListAsync(
+        foreach (
+            var ((backup, earlier), snapshots) in await EarlierBackups.ReadAsync(
+                _source,
                 chain,
-                group[0].Moment,
                 allCaptures: true,
                 cancellationToken
             )
         )
         {
             if (
-                chain.BaseIn(snapshots) is { } earlier
+                backup.CompletedAt <= group[0].Moment
                 && group.Exists(server => server.Snapshot.Name == earlier.Snapshot.Name)
             )
             {
@@ -195,7 +196,7 @@ internal sealed class LogPlanner
                 if (used.TrueForAll(snapshot => present.Contains(snapshot.Uid)))
                 {
                     used.ForEach(snapshot => Replaced[snapshot.Name] = snapshot);
-                    return earlier;
+                    return chain.BaseIn(used);
                 }
             }
         }

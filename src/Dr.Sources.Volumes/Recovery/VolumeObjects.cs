@@ -17,7 +17,8 @@ internal sealed class VolumeObjects(ApiClient api, string folder)
     public static ObjectName NameOf(string volume) => new(ApiTypes.Volumes, null, volume);
 
     /// <param name="claim"><c>NAMESPACE/CLAIM</c>.</param>
-    public static ObjectName ClaimOf(string claim) => new(ApiTypes.Claims, claim.Split('/')[0], claim.Split('/')[1]);
+    public static ObjectName ClaimOf(string claim) =>
+        new(ApiTypes.Claims, ClaimName.Of(claim).Namespace, ClaimName.Of(claim).Name);
 
     public Task SaveAsync(ObjectName name, JsonObject content, CancellationToken cancellationToken) =>
         new LocalHost("this machine", api.Clock).PutAsync(

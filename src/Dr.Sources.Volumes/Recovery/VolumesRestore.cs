@@ -90,14 +90,29 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
             ),
             _ => (plan, VolumesPlanner.ForRebuild(inventory, Chosen())),
         };
+        RefuseDamaged(volumes);
         plan = volumes is null
             ? plan
             : DatabaseLimits.Add(
                 LogDecisions.Add(await AddCheckedAsync(plan, volumes, point, cancellationToken), point)
             );
-        return await AddStepsAsync(plan, point, cancellationToken);
+        plan = await AddStepsAsync(plan, point, cancellationToken);
+        return await MarkAction.AddAsync(plan, point, ApiOf(inventory), cancellationToken);
 
         IReadOnlyList<VolumeSnapshot> Chosen() => VolumeSelection.Choose(inventory.RequiredVolumes, captured);
+    }
+
+    // In a rebuild, a damaged application waits for its data, and must not keep the others from starting.
+    private static void RefuseDamaged(VolumesRestorePlan? volumes)
+    {
+        var damaged = volumes?.Snapshots().FirstOrDefault(snapshot => snapshot.IsDamaged);
+        if (damaged is not null && !volumes!.IsRebuild)
+        {
+            throw new IntegrityException(
+                $"the newest backup of {damaged.Name} is damaged: {damaged.Doubt}",
+                $"restore `latest-proven`, or an id from `dr-restore status -n {damaged.Application()}`; a point named by id is used even if its checks failed"
+            );
+        }
     }
 
     private async Task<RestorePlan> AddStepsAsync(

@@ -145,7 +145,7 @@ internal sealed class VolumesRollbackPlanner(VolumeTools tools, RestoreSetup set
 
     // A capture covers one namespace, and a chart may put claims into others.
     private static bool IsInNamespace(RestorePlan plan, string claim) =>
-        claim.Split('/')[0] == plan.Inventory.Rollback!.Namespace;
+        ClaimName.Of(claim).Namespace == plan.Inventory.Rollback!.Namespace;
 
     private static void RequireStorable(RestorePlan plan, ClusterStorage cluster, HashSet<string> protectedClaims)
     {

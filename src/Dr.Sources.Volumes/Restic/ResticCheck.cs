@@ -43,10 +43,11 @@ internal static class ResticCheck
             : throw restic.Failure("check the data", result);
     }
 
-    /// <summary>Checks the structure of all repositories of a point.</summary>
+    /// <summary>Checks the structure of the repositories that some applications of a point use.</summary>
     public static async Task<IReadOnlyList<Finding>> RunAllAsync(
         VolumeTools tools,
         RestoreSource.FromPoint source,
+        IReadOnlySet<string> applications,
         CancellationToken cancellationToken
     )
     {
@@ -65,16 +66,32 @@ internal static class ResticCheck
         }
 
         var repositories = new PointRepositories(tools, source, null, cancellationToken);
-        var findings = new List<Finding?>();
-        foreach (
-            var snapshot in VolumesFacts.Of(source.Point.Manifest).Snapshots.DistinctBy(snapshot => snapshot.Repository)
-        )
+        var findings = new List<Finding>();
+        var snapshots = VolumesFacts
+            .Of(source.Point.Manifest)
+            .Snapshots.Where(snapshot => applications.Contains(snapshot.Application()));
+        foreach (var same in snapshots.GroupBy(snapshot => snapshot.Repository))
         {
-            findings.Add(await RunAsync(await repositories.OpenAsync(snapshot), null, cancellationToken));
+            var damage = await RunAsync(await repositories.OpenAsync(same.First()), null, cancellationToken);
+            findings.AddRange(damage is null ? [] : ForEach(same, damage));
         }
-
-        return [.. findings.OfType<Finding>()];
+        return findings;
     }
+
+    /// <summary>A finding about a repository, for each application of some snapshots in it.</summary>
+    public static IEnumerable<Finding> ForEach(IEnumerable<VolumeSnapshot> snapshots, Finding finding) =>
+        snapshots
+            .Select(snapshot => snapshot.Application())
+            .Distinct()
+            .Select(application => For(application, finding));
+
+    /// <summary>A finding about a repository, for one application that uses it.</summary>
+    public static Finding For(string application, Finding finding) =>
+        finding with
+        {
+            Subject = $"{ClaimName.AllOf(application)}",
+            Unsealed = finding.Unsealed is null ? null : For(application, finding.Unsealed),
+        };
 
     public static Finding Damaged(ResticFiles files, string detail) =>
         new(

@@ -11,15 +11,15 @@ namespace Dr.Sources.Volumes.Retention;
 internal sealed class NamedSnapshots(SourceStorage storage)
 {
     private readonly HashSet<CaptureEntry> _read = [];
+    private readonly List<CaptureEntry> _unreadable = [];
     private readonly HashSet<(string Repository, string Id)> _named = [];
     private readonly HashSet<(string Repository, string Id)> _expected = [];
     private readonly List<(RecoveryPoint Point, HashSet<string> Repositories)> _points = [];
 
     /// <summary>Newest first.</summary>
     /// <exception cref="DrException">A manifest cannot be read.</exception>
-    public static async Task<List<RecoveryPoint>> ReadPointsAsync(Catalog catalog, CancellationToken cancellationToken)
+    public static List<RecoveryPoint> PointsIn(CatalogListing listing)
     {
-        var listing = await catalog.ListAsync(cancellationToken);
         var points = listing.Points.Select(entry => entry.Point).ToList();
         return listing.Ids.Concat(listing.Refused).Except(points.Select(point => point.Id)).ToList() is [var unread, ..]
             ? throw new DrException(
@@ -48,24 +48,32 @@ internal sealed class NamedSnapshots(SourceStorage storage)
     }
 
     /// <summary>Adds the captures that were committed since the last call.</summary>
-    /// <exception cref="DrException">One cannot be read.</exception>
     public async Task AddCapturesAsync(CancellationToken cancellationToken)
     {
         var log = CaptureLog.Of(storage);
         var entries = (await log.ListAsync(null, cancellationToken)).SelectMany(same => same).Except(_read).ToList();
         await foreach (var (entry, capture) in log.FindAllAsync(entries, cancellationToken))
         {
-            if (capture is null)
-            {
-                throw new DrException(
-                    ErrorCode.Failed,
-                    $"{entry.KeyIn(storage.Layout)} cannot be read, so its snapshots are unknown",
-                    "check signing.trusted in dr.yaml; if the object is damaged, replace it from a copy of the store. Without it, the next prune would remove its snapshots"
-                );
-            }
-
-            Keep(capture.AllSnapshots());
+            _unreadable.AddRange(capture is null ? [entry] : []);
+            Keep(capture?.AllSnapshots() ?? []);
             _read.Add(entry);
+        }
+    }
+
+    /// <exception cref="DrException">A capture cannot be read that may name snapshots of this repository.</exception>
+    public void RequireKnown(string repository)
+    {
+        var isShared = repository == RepositoryPath.OfCluster;
+        if (
+            _unreadable.Find(entry => isShared || entry.Namespace == RepositoryPath.OwnerOf(repository)) is
+            { } unreadable
+        )
+        {
+            throw new DrException(
+                ErrorCode.Failed,
+                $"{unreadable.KeyIn(storage.Layout)} cannot be read, so its snapshots are unknown",
+                "check signing.trusted in dr.yaml; if the object is damaged, replace it from a copy of the store. Without it, the next prune would remove its snapshots"
+            );
         }
     }
 

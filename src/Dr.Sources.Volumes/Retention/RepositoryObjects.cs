@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Dr.Catalogs;
-using Dr.Findings;
 using Dr.Manifests;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;
@@ -13,7 +12,7 @@ namespace Dr.Sources.Volumes.Retention;
 /// <summary>The files of all repositories, and the captures, for checking and copying them. Each is named by its SHA-256, so no password is needed.</summary>
 internal sealed class RepositoryObjects : ISharedObjects
 {
-    private const int RepositoriesAtOnce = 4;
+    private const int RepositoriesAtOnce = 32;
 
     // By repository: a hash of its listing when it was last found complete. The service asks every few minutes.
     private readonly ConcurrentDictionary<string, long> _complete = new();
@@ -96,6 +95,14 @@ internal sealed class RepositoryObjects : ISharedObjects
             )
             .Distinct();
 
+    public ILookup<string, string> ApplicationsOf(Manifest manifest) =>
+        VolumesFacts
+            .Of(manifest)
+            .AllSnapshots()
+            .Select(snapshot => (Group: RepositoryPath.OwnerOf(snapshot.Repository), Name: snapshot.Application()))
+            .Distinct()
+            .ToLookup(pair => pair.Group, pair => pair.Name);
+
     public async Task<IReadOnlyList<ObjectKey>> ReferencesAsync(
         IObjectReader store,
         StoreLayout layout,
@@ -133,49 +140,47 @@ internal sealed class RepositoryObjects : ISharedObjects
         CancellationToken cancellationToken
     )
     {
-        var missing = new Dictionary<RecoveryPointId, Finding>();
         var users = points.Where(point => point.HasSharedData && point.Sources.Contains(Source)).ToList();
         if (users.Count == 0)
         {
-            return new SharedStatus(0, missing);
+            return SharedStatus.None;
         }
-
         var listing = await VolumesListing.ReadAsync(store, layout, cancellationToken);
+        var used = (
+            from point in users
+            from snapshot in VolumesFacts.Of(point.Manifest).AllSnapshots()
+            group snapshot by (Point: point.Id, snapshot.Repository, Application: snapshot.Application())
+        ).ToList();
         var losses = new ConcurrentDictionary<string, string?>();
-        foreach (var point in users)
-        {
-            var byRepository = VolumesFacts.Of(point.Manifest).AllSnapshots().ToLookup(snapshot => snapshot.Repository);
-            await Parallel.ForEachAsync(
-                byRepository.Select(same => same.Key).Except(losses.Keys).Select(name => listing[name]).ToList(),
-                new ParallelOptions
-                {
-                    MaxDegreeOfParallelism = RepositoriesAtOnce,
-                    CancellationToken = cancellationToken,
-                },
-                async (stored, stop) =>
-                    losses[stored.Files.Repository] = await FindLossAsync(stored.Files, stored.Sizes, stop)
+        await Parallel.ForEachAsync(
+            used.Select(same => listing[same.Key.Repository]).Distinct().ToList(),
+            new ParallelOptions { MaxDegreeOfParallelism = RepositoriesAtOnce, CancellationToken = cancellationToken },
+            async (stored, stop) =>
+                losses[stored.Files.Repository] = await FindLossAsync(stored.Files, stored.Sizes, stop)
+        );
+        var missing =
+            from same in used
+            let stored = listing[same.Key.Repository]
+            let detail = losses[same.Key.Repository] ?? stored.FindMissing(same)
+            where detail is not null
+            select (
+                same.Key.Point,
+                Finding: ResticCheck.For(same.Key.Application, ResticCheck.Damaged(stored.Files, detail))
             );
-            foreach (var snapshots in byRepository)
-            {
-                var stored = listing[snapshots.Key];
-                if ((losses[snapshots.Key] ?? stored.FindMissing(snapshots)) is { } detail)
-                {
-                    missing.TryAdd(point.Id, ResticCheck.Damaged(stored.Files, detail));
-                }
-            }
-        }
-
-        return new SharedStatus(listing.Repositories.Sum(stored => stored.Sizes.Values.Sum()), missing)
+        var size = listing.Repositories.Sum(stored => stored.Sizes.Values.Sum());
+        return new SharedStatus(size, missing.ToLookup(pair => pair.Point, pair => pair.Finding))
         {
             Archived = await ArchivedObjects.FindAsync(
                 store,
                 [.. losses.Keys.SelectMany(repository => listing[repository].InArchiveClass)],
                 cancellationToken
             ),
-            IsUnattributed = losses.Values.Any(loss =>
-                loss?.StartsWith($"{ResticFile.Data}/", StringComparison.Ordinal) == true
-            ),
+            WithUnattributedLoss = used.Where(same => IsOfPack(losses[same.Key.Repository]))
+                .Select(same => same.Key.Application)
+                .ToHashSet(),
         };
+
+        static bool IsOfPack(string? loss) => loss?.StartsWith($"{ResticFile.Data}/", StringComparison.Ordinal) == true;
     }
 
     private async Task<Digest> DigestOfConfigurationAsync(ResticListing listing, CancellationToken cancellationToken)

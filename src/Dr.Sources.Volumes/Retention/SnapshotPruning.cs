@@ -2,13 +2,12 @@ using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Leases;
-using Dr.Manifests;
 using Dr.Modules.Sources;
-using Dr.Proofs;
 using Dr.Retention;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;
 using Dr.Sources.Volumes.Restic;
+using Dr.Sources.Volumes.Timelines;
 using Dr.Stores;
 
 namespace Dr.Sources.Volumes.Retention;
@@ -20,70 +19,85 @@ internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage, 
 
     private readonly WorkMarkers _markers = new(storage, tools.Random);
     private readonly NamedSnapshots _named = new(storage);
+    private List<TimelineRetention> _planned = [];
     private HashSet<Digest>? _inPrimary;
 
-    private Catalog Catalog => field ??= storage.Catalog();
+    private TimelineReader Timelines => field ??= new(storage.Store, storage.Layout, storage.Trusted());
 
-    public async Task<IReadOnlyList<PointReference>> FindBasesAsync(
+    public async Task<ApplicationNeeds> FindNeedsAsync(
         RetentionPolicy policy,
-        Catalog catalog,
+        CatalogListing listing,
         CancellationToken cancellationToken
     )
     {
-        var ofLogs =
-            from log in await new LogRetention(storage).PlanAsync(catalog, cancellationToken)
-            where log.Decision.Base is not null
-            select new PointReference(log.Decision.Base!.Value, "base of the logs of databases");
-        var captures = await CaptureLog.Of(storage).ListAsync(null, cancellationToken);
-        if (!captures.SelectMany(same => same).Any(entry => entry.Kind is CaptureKind.Scheduled or CaptureKind.Manual))
-        {
-            return [.. ofLogs.Distinct()];
-        }
-
-        var usable = (await catalog.ListAsync(cancellationToken)).Points.Where(entry =>
-            entry.OwnState != PointState.Suspect
-        );
-        var ofCaptures = CaptureRetention.Bases(
-            captures,
-            [.. usable.Select(entry => entry.Point)],
-            policy,
-            storage.Clock.GetUtcNow()
-        );
-        return [.. ofCaptures.Union(ofLogs)];
+        _planned = await PlanAsync(policy, listing, cancellationToken);
+        return ApplicationNeeds.Join(_planned.ConvertAll(retention => retention.Needs));
     }
 
     public Task<IReadOnlyList<Finding>> ExpireAsync(
-        RetentionPolicy policy,
+        CatalogListing listing,
         Lease lease,
         CancellationToken cancellationToken
     ) =>
         TryAsync(async () =>
         {
-            var logs = new LogRetention(storage);
-            var kept = await logs.PlanAsync(Catalog, cancellationToken);
-            var findings = await logs.RemoveAsync(kept, cancellationToken);
-            var expired = await FindExpiredAsync(policy, cancellationToken);
-            expired.RemoveAll(capture => kept.Exists(log => log.Needs(capture)));
+            var findings = await RemoveLogsAsync(cancellationToken);
+            var expired = _planned
+                .SelectMany(retention => retention.Expired)
+                .OrderBy(entry => entry.CompletedAt)
+                .ToList();
+            if (expired.Count > 0)
+            {
+                // An unreadable point may be the one that decides.
+                NamedSnapshots.PointsIn(listing);
+                var inPrimary = await InPrimaryAsync(cancellationToken);
+                expired.RemoveAll(entry => inPrimary.Contains(entry.Digest));
+            }
             if (expired.Count > 0)
             {
                 // A prune that is removing data relies on the captures that it has not read yet.
                 await using var shared = await storage.Leases.ForSharedData().AcquireAsync(Purpose, cancellationToken);
                 await RemoveAsync(expired, lease, cancellationToken);
             }
-
             return findings;
         });
 
     public Task<IReadOnlyList<Finding>> PruneAsync(CancellationToken cancellationToken) =>
         TryAsync(() => PruneAllAsync(cancellationToken));
 
-    private async Task<List<CaptureEntry>> FindExpiredAsync(RetentionPolicy policy, CancellationToken cancellationToken)
+    private async Task<List<TimelineRetention>> PlanAsync(
+        RetentionPolicy policy,
+        CatalogListing listing,
+        CancellationToken cancellationToken
+    )
     {
-        var captures = await CaptureLog.Of(storage).ListAsync(null, cancellationToken);
-        var points = captures.Count == 0 ? [] : await NamedSnapshots.ReadPointsAsync(Catalog, cancellationToken);
-        var expired = CaptureRetention.Expired(captures, points, policy, storage.Clock.GetUtcNow());
-        var inPrimary = expired.Count == 0 ? [] : await InPrimaryAsync(cancellationToken);
-        return expired.FindAll(entry => !inPrimary.Contains(entry.Digest));
+        var timelines = await Timelines.ReadWithLogsAsync(listing, timeline => timeline.Captures, cancellationToken);
+        var context = new RetentionContext(listing, policy, storage.Clock.GetUtcNow());
+        return timelines.ConvertAll(timeline => new TimelineRetention(timeline, context));
+    }
+
+    private async Task<IReadOnlyList<Finding>> RemoveLogsAsync(CancellationToken cancellationToken)
+    {
+        var decisions = new List<ChainDecision>();
+        foreach (var log in _planned.SelectMany(retention => retention.Logs))
+        {
+            decisions.Add(new(log.Chain.Segments, log.Base?.Id, await FindFirstKeptAsync(log, cancellationToken)));
+        }
+        var retention = new SegmentRetention(storage.Layout, Timelines.Segments, (_, _) => null);
+        return (
+            await retention.RemoveAsync(storage.Store, decisions, storage.Clock.GetUtcNow(), cancellationToken)
+        ).Findings;
+    }
+
+    private async Task<long> FindFirstKeptAsync(KeptLog log, CancellationToken cancellationToken)
+    {
+        if (log.From is null)
+        {
+            return log.IsExpired ? long.MaxValue : 0;
+        }
+        return (
+            await Timelines.Segments.SeekAsync(log.Chain.Segments, log.Needs, cancellationToken) ?? log.Chain.Last
+        ).Number;
     }
 
     /// <param name="expired">Oldest first, which is the order in which their locks end.</param>
@@ -131,7 +145,7 @@ internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage, 
 
         // A later point takes its snapshots from these points or from a capture, and no capture is removed under this lease.
         await using var shared = await storage.Leases.ForSharedData().AcquireAsync(Purpose, cancellationToken);
-        var points = await NamedSnapshots.ReadPointsAsync(Catalog, cancellationToken);
+        var points = NamedSnapshots.PointsIn(await storage.Catalog().ListAsync(cancellationToken));
         // Until a first backup has finished, the next attempt reuses what is there.
         if (points.Count == 0)
         {
@@ -166,6 +180,7 @@ internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage, 
     )
     {
         var repository = listing.Files.Repository;
+        _named.RequireKnown(repository);
         _named.RequireAllIn(listing);
         var inPrimary = await InPrimaryAsync(cancellationToken);
         var isTidy = listing.Unused.Count == 0 && !listing.ListsWithoutIndex.Concat(listing.IndexesWithoutList).Any();
@@ -188,6 +203,7 @@ internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage, 
             }
 
             await _named.AddCapturesAsync(cancellationToken);
+            _named.RequireKnown(repository);
             await shared.RefuseLostAsync(cancellationToken);
             var restic = new LocalRestic(
                 tools,

@@ -185,7 +185,8 @@ public sealed class PartialPointTests : IDisposable
         );
         var verdicts = RetentionRules.Evaluate(
             new RetentionPolicy(),
-            [.. listing.Points.Select(RetentionReader.FactsOf)],
+            [.. listing.Points.Select(PointFacts.Of)],
+            [],
             now
         );
 

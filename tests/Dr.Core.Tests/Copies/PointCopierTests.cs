@@ -1,5 +1,4 @@
 using Dr.Catalogs;
-using Dr.Findings;
 using Dr.Manifests;
 using Dr.Proofs;
 using Dr.Retention;
@@ -222,6 +221,9 @@ public sealed class PointCopierTests : IDisposable
             CancellationToken cancellationToken
         ) => Task.FromResult<IReadOnlyList<ObjectKey>>([]);
 
+        public ILookup<string, string> ApplicationsOf(Manifest manifest) =>
+            Array.Empty<string>().ToLookup(name => name);
+
         public IEnumerable<ObjectKey> KeysOf(StoreLayout layout, Manifest manifest) => [];
 
         public Task<IReadOnlyList<ObjectKey>> ReferencesAsync(
@@ -236,7 +238,7 @@ public sealed class PointCopierTests : IDisposable
             StoreLayout layout,
             IReadOnlyList<RecoveryPoint> points,
             CancellationToken cancellationToken
-        ) => Task.FromResult(new SharedStatus(0, new Dictionary<RecoveryPointId, Finding>()));
+        ) => Task.FromResult(SharedStatus.None);
 
         public async Task<IReadOnlyList<SharedObject>> ListAsync(
             IObjectReader store,

@@ -34,9 +34,9 @@ public sealed class PureReplicationTests
     {
         var day = TimeSpan.FromDays(1);
 
-        Assert.Equal(6, Timelines.Choose(2, [4, 5], day));
-        Assert.InRange(Timelines.Choose(2, [4, 0], day), 1440, 2000);
-        Assert.InRange(Timelines.Choose(7, [4, 5], day), 1440, 2000);
+        Assert.Equal(6, TimelineNumbers.Choose(2, [4, 5], day));
+        Assert.InRange(TimelineNumbers.Choose(2, [4, 0], day), 1440, 2000);
+        Assert.InRange(TimelineNumbers.Choose(7, [4, 5], day), 1440, 2000);
     }
 
     [Theory]
@@ -45,8 +45,8 @@ public sealed class PureReplicationTests
     [InlineData(400)]
     public void Without_files_a_later_restore_leaves_room_for_the_failovers_after_an_earlier_one(int days)
     {
-        var earlier = Timelines.Choose(1, [0], TimeSpan.FromDays(days));
-        var later = Timelines.Choose(1, [0], TimeSpan.FromDays(days) + TimeSpan.FromMinutes(10));
+        var earlier = TimelineNumbers.Choose(1, [0], TimeSpan.FromDays(days));
+        var later = TimelineNumbers.Choose(1, [0], TimeSpan.FromDays(days) + TimeSpan.FromMinutes(10));
 
         Assert.InRange(later, earlier + 10, 21_000);
     }

@@ -67,6 +67,10 @@ internal sealed class AlertmanagerChannel(
             labels["cluster"] = alert.Subject;
         }
 
+        if (alert.Application is { } application)
+        {
+            labels["application"] = application;
+        }
         var annotations = new Dictionary<string, string>
         {
             ["summary"] = alert.Message,
@@ -74,7 +78,7 @@ internal sealed class AlertmanagerChannel(
             ["runbook_url"] = text.RunbookOf(alert),
         };
 
-        // Not a label, because the labels identify the alert.
+        // The members of a group may change, and the labels identify the alert.
         if (alert.Namespaces is { } namespaces)
         {
             annotations["namespaces"] = namespaces;

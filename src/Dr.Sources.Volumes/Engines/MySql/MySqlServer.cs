@@ -34,7 +34,7 @@ internal sealed partial class MySqlServer(string program) : IServerEngine
         var mayReplicate = ofLogs.Count > 0 || files.Any(file => Path.GetFileName(file) == "galera.cache");
         return server with
         {
-            Family = mayReplicate ? $"{nameof(MySqlServer)} {server.Data.Volume.Name.Split('/')[0]}" : null,
+            Family = mayReplicate ? $"{nameof(MySqlServer)} {ClaimName.Of(server.Data.Volume.Name).Namespace}" : null,
             Parts = parts,
             HasDataElsewhere = !outside.TrueForAll(parts.ContainsKey),
             Problem = outside.Count == 0 ? null : FilesElsewhere(),

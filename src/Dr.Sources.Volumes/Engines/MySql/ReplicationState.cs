@@ -76,7 +76,7 @@ internal sealed partial class ReplicationState(string claim, ILookup<string, str
     private bool Names(ReplicationState server, ReplicaChannel channel)
     {
         var pod = server.Value("hostname");
-        var space = claim.Split('/')[0];
+        var space = ClaimName.Of(claim).Namespace;
         var isHost = channel.Host.Split('.') switch
         {
             ["localhost"] or ["127", "0", "0", "1"] => pod == Value("hostname"),

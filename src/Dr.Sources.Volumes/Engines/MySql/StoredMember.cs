@@ -9,7 +9,7 @@ namespace Dr.Sources.Volumes.Engines.MySql;
 internal static partial class StoredMember
 {
     /// <summary>The same for the claims of a StatefulSet, and for those that a chart names after their roles.</summary>
-    public static string GroupOf(string claim) => RoleAndOrdinal().Replace(claim.Split('/')[^1], "");
+    public static string GroupOf(string claim) => RoleAndOrdinal().Replace(ClaimName.Of(claim).Name, "");
 
     public static async Task<DatabaseMember?> IdentifyAsync(StoredDirectory data, CancellationToken cancellationToken)
     {

@@ -44,7 +44,7 @@ internal sealed record LaterHistory(long Present, long Restored, string? Waiting
 
     // The identifier was reported by the server, so it is not trusted in a path.
     private static string SuffixOf(StagedServer server) =>
-        $".timeline-{server.Plan.Claim.Split('/')[0]}-{string.Concat(server.Plan.Member.Group.Where(char.IsAsciiDigit))}";
+        $".timeline-{ClaimName.Of(server.Plan.Claim).Namespace}-{string.Concat(server.Plan.Member.Group.Where(char.IsAsciiDigit))}";
 
     private static long Highest(IEnumerable<string> numbers) =>
         numbers

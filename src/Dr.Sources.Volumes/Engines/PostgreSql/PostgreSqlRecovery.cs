@@ -138,7 +138,7 @@ internal sealed class PostgreSqlRecovery : IServerRecovery
     )
     {
         var primary = database.First;
-        var lowest = $"{Timelines.Choose(database, histories)}";
+        var lowest = $"{TimelineNumbers.Choose(database, histories)}";
         var script = $"inspects=yes clone={(database.Plan.IsClone ? "yes" : "no")}\n{s_inspect}\n{Promote}";
         if (database.Log is not { } log)
         {

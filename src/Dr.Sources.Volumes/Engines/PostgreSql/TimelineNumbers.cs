@@ -3,7 +3,7 @@ using Dr.Sources.Volumes.Databases;
 namespace Dr.Sources.Volumes.Engines.PostgreSql;
 
 /// <summary>Chooses a timeline that no earlier restore or failover has used, without reading the site's archive. Pure.</summary>
-internal static class Timelines
+internal static class TimelineNumbers
 {
     // One number is skipped for each minute, and more at first, when restores may follow each other quickly.
     private const int EarlySeconds = 600;

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
-using Dr.Infrastructure.KubernetesApi;
 
-namespace Dr.Sources.Kubernetes.Capture;
+namespace Dr.Infrastructure.KubernetesApi;
 
 /// <summary>The namespace whose uid identifies a cluster. Kubernetes has no uid for the cluster itself.</summary>
 public static class KubeSystem
