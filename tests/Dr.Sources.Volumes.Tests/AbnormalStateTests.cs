@@ -20,7 +20,7 @@ public sealed class AbnormalStateTests(SharedApiServer servers)
         await fixture.RunAsync(0, $"dr-service backup production --accept volumes:{fixture.Space}/data");
 
         Assert.Equal([$"volumes.abnormal {fixture.Space}/data"], VolumeFixture.Codes(backup.Json));
-        Assert.Equal(["volumes abnormal"], VolumeFixture.Rows(proof));
+        Assert.Equal(["volumes compared", $"{fixture.Space}/data abnormal"], VolumeFixture.Rows(proof));
         Assert.Equal("orders\n", kept.Out);
     }
 

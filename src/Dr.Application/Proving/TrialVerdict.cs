@@ -68,9 +68,11 @@ public static class TrialVerdict
             ]
         );
         var damage = report.OutcomeFindings.Concat(findings).Where(finding => finding.IsDamage).ToList();
+        var isOnlyOfApplications = damage.Count > 0 && damage.TrueForAll(finding => finding.IsOfWholeApplication);
+        var isDamaged = (report.Damaged || damage.Count > 0) && !isOnlyOfApplications;
         var trial = new TrialReport
         {
-            Passed = ProofOutcome.Of(rows, damage.Exists(finding => !finding.IsOfWholeApplication)).Passed,
+            Passed = ProofOutcome.Of(rows, isDamaged).Passed,
             Rows = rows,
             Restore = report,
             Covered =

@@ -99,7 +99,7 @@ public sealed class Catalog(
                 .. committed.Zip(found).Where(pair => pair.Second.Refusal is not null).Select(pair => pair.First),
             ],
         };
-        listing = listing with { Replaced = await ReadReplacedAsync(listing, cancellationToken) };
+        listing = await ClusterRelease.AddReplacedAsync(listing, reader, layout, trusted, cancellationToken);
         listing = await ArchivedObjects.MarkAsync(reader, listing, documents, cancellationToken);
         return await new SharedDataCheck(reader, layout, shared ?? []).ApplyAsync(listing, cancellationToken);
 
@@ -215,17 +215,6 @@ public sealed class Catalog(
                 $"the manifest at {key} belongs to point {manifest.Id} of cluster {manifest.Cluster}",
                 "objects were moved in the store; use another point and find out who moved them"
             );
-    }
-
-    // What the points of an earlier release have left behind may have been restored long ago, without a record.
-    private Task<IReadOnlyList<ClusterLife>> ReadReplacedAsync(
-        CatalogListing listing,
-        CancellationToken cancellationToken
-    )
-    {
-        var lives = listing.Points.Select(entry => entry.Point.Lives).FirstOrDefault(recorded => recorded is not null);
-        var replaced = lives?.Where(life => life.ReplacedAt is not null).ToList() ?? [];
-        return ClusterRelease.ApplyAsync(replaced, reader, layout, trusted, cancellationToken);
     }
 
     private async Task<PointReading> ReadAsync(

@@ -20,6 +20,21 @@ public sealed record ClusterRelease(ClusterName Cluster, string Uid, string Beca
 
     public string Version { get; init; } = "1.0";
 
+    /// <summary>Adds the replaced clusters that the newest manifest records.</summary>
+    /// <remarks>What the points of an earlier release have left behind may have been restored long ago, without a record.</remarks>
+    internal static async Task<CatalogListing> AddReplacedAsync(
+        CatalogListing listing,
+        IObjectReader reader,
+        StoreLayout layout,
+        IReadOnlyList<TrustedKey> trusted,
+        CancellationToken cancellationToken
+    )
+    {
+        var lives = listing.Points.Select(entry => entry.Point.Lives).FirstOrDefault(recorded => recorded is not null);
+        var replaced = lives?.Where(life => life.ReplacedAt is not null).ToList() ?? [];
+        return listing with { Replaced = await ApplyAsync(replaced, reader, layout, trusted, cancellationToken) };
+    }
+
     /// <summary>Marks the lives that were released since the last backup.</summary>
     internal static async Task<IReadOnlyList<ClusterLife>> ApplyAsync(
         IReadOnlyList<ClusterLife> lives,

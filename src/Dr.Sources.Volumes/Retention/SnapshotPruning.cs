@@ -8,7 +8,6 @@ using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;
 using Dr.Sources.Volumes.Restic;
 using Dr.Sources.Volumes.Timelines;
-using Dr.Stores;
 
 namespace Dr.Sources.Volumes.Retention;
 
@@ -57,7 +56,7 @@ internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage, 
             {
                 // A prune that is removing data relies on the captures that it has not read yet.
                 await using var shared = await storage.Leases.ForSharedData().AcquireAsync(Purpose, cancellationToken);
-                await RemoveAsync(expired, lease, cancellationToken);
+                await new CaptureRemoval(storage).RemoveAsync(expired, lease, cancellationToken);
             }
             return findings;
         });
@@ -98,38 +97,6 @@ internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage, 
         return (
             await Timelines.Segments.SeekAsync(log.Chain.Segments, log.Needs, cancellationToken) ?? log.Chain.Last
         ).Number;
-    }
-
-    /// <param name="expired">Oldest first, which is the order in which their locks end.</param>
-    private async Task RemoveAsync(List<CaptureEntry> expired, Lease lease, CancellationToken cancellationToken)
-    {
-        foreach (var keys in expired.Select(entry => entry.KeyIn(storage.Layout)).Chunk(IBatchDeletion.MaxKeys))
-        {
-            await lease.RefuseLostAsync(cancellationToken);
-            var hasLocked = await IsLockedAsync(keys[^1]);
-            if (
-                !hasLocked
-                && storage.Store is IBatchDeletion batches
-                && await batches.TryDeleteAsync(keys, cancellationToken)
-            )
-            {
-                continue;
-            }
-
-            foreach (var key in keys)
-            {
-                if (hasLocked && await IsLockedAsync(key))
-                {
-                    return;
-                }
-
-                await storage.Store.DeleteAsync(key, cancellationToken);
-            }
-        }
-
-        async Task<bool> IsLockedAsync(ObjectKey key) =>
-            storage.Store is IGuardedObjects guarded
-            && (await guarded.FindGuardAsync(key, cancellationToken)).LockedUntil > tools.Clock.GetUtcNow();
     }
 
     private async Task<IReadOnlyList<Finding>> PruneAllAsync(CancellationToken cancellationToken)

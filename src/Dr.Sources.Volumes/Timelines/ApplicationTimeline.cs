@@ -61,6 +61,10 @@ internal sealed record ApplicationTimeline(
     public bool SharesDamage(PointBackup point) =>
         point.Damage is { } damage && (HasUnattributedLoss || !point.Entry.MissingShared.Contains(damage));
 
+    /// <summary>Whether a capture may need what its repository has lost, or what is damaged in the point before it.</summary>
+    public bool MayBeDamaged(CaptureBackup capture) =>
+        HasUnattributedLoss || (PointAt(capture.Time) is { } point && SharesDamage(point));
+
     /// <summary>The newest point of a replaced cluster that has volumes; null if none is left.</summary>
     public PointBackup? LastPointOf(ClusterLife cluster) =>
         Points.FirstOrDefault(point => point.HasVolumes && point.Id <= cluster.LastPoint) is { } last

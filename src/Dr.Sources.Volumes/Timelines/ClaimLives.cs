@@ -25,16 +25,12 @@ internal sealed class ClaimLives(ApplicationTimeline timeline)
             return [];
         }
         var living = present.Snapshots.Select(LifeOf).ToHashSet();
-        // A claim that has no snapshot because its backup fails still exists.
-        var failing = present
-            .Findings.Select(finding => finding.Subject)
-            .Except(present.Snapshots.Select(NameOf))
-            .ToList();
+
         var appearances =
             from backup in _backups
             where backup.CompletedAt <= present.CompletedAt
             from snapshot in backup.Snapshots
-            where !living.Contains(LifeOf(snapshot)) && !failing.Contains(snapshot.Name)
+            where !living.Contains(LifeOf(snapshot))
             group (Backup: backup, Snapshot: snapshot) by LifeOf(snapshot);
         return
         [
@@ -89,7 +85,11 @@ internal sealed class ClaimLives(ApplicationTimeline timeline)
         {
             LastPoint = backups.OfType<PointBackup>().FirstOrDefault(point => point.IsUsable),
             LastProven = backups.OfType<PointBackup>().FirstOrDefault(point => point.IsProven),
-            IsRecreated = present.Snapshots.Any(snapshot => snapshot.Name == life.Name),
+            // A new claim whose backups fail has only a finding.
+            IsRecreated = present
+                .Snapshots.Select(NameOf)
+                .Concat(present.Findings.Select(finding => finding.Subject))
+                .Contains(life.Name),
             Cluster = timeline.Replaced.FirstOrDefault(cluster =>
                 timeline.LastPointOf(cluster) is { } point && backups.Contains(point)
             ),

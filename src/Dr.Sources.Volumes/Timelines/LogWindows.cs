@@ -16,7 +16,7 @@ internal sealed class LogWindows(ApplicationTimeline timeline)
     public IEnumerable<LogBase> BasesOf(StoredChain chain) =>
         from backup in timeline.Backups
         where backup.IsUsable && backup.CompletedAt >= chain.Facts.Since
-        where backup is not CaptureBackup { HasFailed: true }
+        where backup is not CaptureBackup capture || !(capture.HasFailed || timeline.MayBeDamaged(capture))
         let server = chain.BaseIn(backup.Snapshots)
         where server is not null
         select new LogBase(backup, server);

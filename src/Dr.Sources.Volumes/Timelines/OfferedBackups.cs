@@ -67,7 +67,7 @@ internal sealed class OfferedBackups(ApplicationTimeline timeline, Func<CaptureB
             (null, _) => "it is damaged, archived or not trusted",
             (_, null) => "no point precedes it",
             (_, { CanBeBase: false }) => "the point before it did not pass its last check",
-            _ when timeline.SharesDamage(start) => "its files may be damaged, like those of the point before it",
+            _ when timeline.MayBeDamaged(capture) => "its files may be damaged or missing in the store",
             _ when !capture.IsOfSameCluster(start) => "the point before it is of another cluster",
             ({ PrecedesRollback: true }, _) => "the state before a rollback; use the command in its report",
             _ => ProblemIn(capture),

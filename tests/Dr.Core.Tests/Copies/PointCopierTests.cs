@@ -184,7 +184,7 @@ public sealed class PointCopierTests : IDisposable
     }
 
     [Fact]
-    public async Task Shared_objects_stop_at_damage_and_no_proof_vouches_for_the_point_until_they_are_complete()
+    public async Task Shared_objects_stop_at_damage_and_the_control_plane_is_copied_without_them()
     {
         _fixture.Shared = [new NamedByDigest()];
         var point = await _fixture.PointAsync();
@@ -196,7 +196,7 @@ public sealed class PointCopierTests : IDisposable
 
         Assert.Equal("copy.damaged", Assert.Single((await _fixture.CopyAsync()).Findings).Code);
         Assert.Single(await _fixture.Target.KeysAsync("far/away/production/shared/", Cancellation));
-        Assert.Equal([(point.Id, PointState.Stored)], await _fixture.CopiedAsync());
+        Assert.Equal([(point.Id, PointState.Proven)], await _fixture.CopiedAsync());
 
         await CopyFixture.FlipAsync(_fixture.Source, stored[1]);
         await _fixture.CopyAsync();

@@ -61,19 +61,26 @@ public sealed class ApplicationPageTests
     }
 
     [Fact]
-    public void One_alert_names_all_namespaces_whose_backups_fail_and_links_to_the_service()
+    public void One_alert_names_many_namespaces_whose_backups_fail_and_links_to_the_service()
     {
         using var programs = new ProgramFixture("application-alerts");
         var text = NoticeText.For(DrConfiguration.Read(programs.PathOf("dr.yaml"), _ => null));
         var alerts =
-            from space in new[] { "wiki", "shop", "shop" }
+            from space in new[] { "wiki", "shop", "blog", "mail" }
             let job = new JobItem(programs.Points.Layout.Cluster, JobKind.Volumes, default, space)
             select JobAlerts.Of(new(job, default, default, new(ErrorCode.Failed, "no node")), []).Single();
 
-        var alert = Alert.Merge(alerts);
+        var alert = Assert.Single(AlertGroups.Join(alerts, new Dictionary<string, OpenAlert>()));
 
-        Assert.Equal(("production/work.volumes-failed", 2), (alert.Key, alert.Message.Split('\n').Length));
-        Assert.EndsWith(" in shop, wiki", NoticeText.Subject([new(alert, default, null)]), StringComparison.Ordinal);
+        Assert.Equal(
+            ("production/work.volumes-failed/blog and others", 4),
+            (alert.Key, alert.Message.Split('\n').Length)
+        );
+        Assert.EndsWith(
+            " in blog, mail, shop and other namespaces",
+            NoticeText.Subject([new(alert, default, null)]),
+            StringComparison.Ordinal
+        );
         Assert.Equal("http://127.0.0.1:8420/runbooks/alerts.md#work-failed", text.RunbookOf(alert));
     }
 

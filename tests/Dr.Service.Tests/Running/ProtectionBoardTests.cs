@@ -87,8 +87,8 @@ public sealed class ProtectionBoardTests : IDisposable
     private ProtectionTracker Board(TimeProvider clock) =>
         new(
             _configuration,
-            new ClusterCatalogs(_configuration, Unattended.At(_fixture.Folder, _fixture.Points.Clock)),
-            clock,
+            new ClusterCatalogs(_configuration, Unattended.At(_fixture.Folder, clock)),
+            _fixture.Points.Clock,
             []
         );
 

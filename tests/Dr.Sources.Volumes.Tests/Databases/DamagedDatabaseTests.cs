@@ -41,8 +41,13 @@ public sealed class DamagedDatabaseTests(SharedApiServer servers) : IAsyncLifeti
         Assert.Equal("proven proven", await _lab.StatesAsync());
         Assert.Equal(
             [$"{_lab.Space}/data notChecked"],
+            VolumeFixture.Rows(await _lab.RestoreAsync(3, "data", "latest"))
+        );
+        Assert.Equal(
+            [$"{_lab.Space}/data older"],
             VolumeFixture.Rows(await _lab.RestoreAsync(3, "data", "latest-proven"))
         );
+        Assert.Equal("ok", await _lab.ShellAsync("sqlite3 data/app.db 'PRAGMA integrity_check'"));
 
         var command = Regex.Match(proof.FindingAbout("data:/app.db"), "`(dr-restore .*)`").Groups[1].Value;
         await _lab.RunAsync(0, $"{command.Replace("FILE", "inventory.yaml", StringComparison.Ordinal)} --yes");

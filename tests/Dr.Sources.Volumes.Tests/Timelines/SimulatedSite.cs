@@ -27,13 +27,13 @@ internal sealed class SimulatedSite
     private VolumesFacts _facts = new([], 0);
 
     /// <param name="healthy">The number of an application that has no faults; null if all have.</param>
-    public SimulatedSite(int seed, int? healthy = null)
+    public SimulatedSite(int seed, int? healthy = null, int size = 20)
     {
         _random = new(seed);
         Applications =
         [
             .. Enumerable
-                .Range(0, 20)
+                .Range(0, size)
                 .Select(number => new SimulatedApplication($"app{number}", (seed * 100) + number, number != healthy)),
         ];
     }

@@ -58,7 +58,7 @@ public sealed class TimelineLawTests
     [Fact]
     public void An_upgrade_keeps_the_point_that_an_earlier_release_chose_for_each_week()
     {
-        var site = new SimulatedSite(3) { IsReleased = true };
+        var site = new SimulatedSite(3, size: 6) { IsReleased = true };
         while (site.Day < 60)
         {
             site.RunDay();
@@ -82,6 +82,17 @@ public sealed class TimelineLawTests
             entry =>
                 entry.Point.StartedAt.DayOfWeek != DayOfWeek.Sunday && entry.Point.StartedAt < site.Now.AddDays(-21)
         );
+    }
+
+    private static void Require(bool holds, object what, ApplicationTimeline timeline)
+    {
+        if (!holds)
+        {
+            var backups = timeline.Backups.Select(backup =>
+                $"{backup.GetType().Name} {backup.CompletedAt:u} usable={backup.IsUsable} {string.Join(' ', backup.Snapshots.Select(snapshot => snapshot.Snapshot))}"
+            );
+            Assert.Fail($"{what}\n{string.Join('\n', backups)}");
+        }
     }
 
     /// <summary>Runs a day.</summary>
@@ -127,7 +138,7 @@ public sealed class TimelineLawTests
                         null
                     )
                     : Resolve(timeline, listing, timeline.PointAt(offer.Time)!, CaptureScope.All, offer.Time);
-                Assert.True(claims.All(claim => store.Has(claim.Snapshot) && claim.Doubt is null), $"{offer}");
+                Require(claims.All(claim => store.Has(claim.Snapshot) && claim.Doubt is null), offer, timeline);
                 Assert.True(
                     claims.Any(claim =>
                         claim.Source is PointBackup ? offer.Point is not null : claim.Source.CompletedAt == offer.Time
@@ -162,7 +173,11 @@ public sealed class TimelineLawTests
             var start =
                 log.Chain.BaseIn(claims.Where(claim => !claim.IsDamaged).Select(claim => claim.Snapshot))
                 ?? windows.BasesOf(log.Chain).First(earlier => earlier.Backup.CompletedAt <= time).Server;
-            Assert.True(store.Has(start.Snapshot) && start.Moment <= time, $"{window.Source} at {time}");
+            Require(
+                store.Has(start.Snapshot) && start.Moment <= time,
+                $"{window} at {time} starts from {start.Snapshot.Snapshot}",
+                timeline
+            );
             Assert.InRange(start.LogEnd!.Offset, segments[0].From.Offset, segments[^1].To.Offset);
         }
         return moments.Length;
@@ -215,7 +230,7 @@ public sealed class TimelineLawTests
             capture =>
                 Assert.True(
                     capture.ClusterUid == "old" && site.Day < SimulatedSite.RestoredOnDay + 35,
-                    $"{capture.Entry}"
+                    $"{capture.Entry.Namespace} {capture.Entry.Id}"
                 )
         );
     }
@@ -231,7 +246,7 @@ public sealed class TimelineLawTests
             {
                 Assert.True(
                     store.Snapshots.ContainsKey(snapshot.Snapshot) || site.HasLost(snapshot),
-                    $"{snapshot.Snapshot} on day {site.Day}"
+                    $"{snapshot.Snapshot} of {snapshot.CapturedAt}, ended at {at}, on day {site.Day}"
                 );
             }
         }
