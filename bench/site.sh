@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Runs the service through two nights of a site with 100 claims and restores them, against stock restic; see "A site" in bench/README.md.
-# Usage: bench/site.sh [--tenth | --million]    one round; needs root and 6 GiB of memory. Nothing else should run meanwhile.
+# Usage: bench/site.sh [--tenth | --million | --year]    one round; needs root and 6 GiB of memory. Nothing else should run meanwhile.
 #   --tenth    a tenth of the namespaces, claims and files
 #   --million  only the backup of one volume with a million files, in three rounds; see "A million files"
+#   --year     only `status` for 200 namespaces with a year of backups, in five rounds
 # DR_PROGRAMS names a folder with both programs; without it the release is built.
 
 # shellcheck source=eng/lib.sh
@@ -13,7 +14,8 @@ case "$*" in
   "") TENTHS=10 RESULTS="$DR_ROOT/bench/work/results/site" ;;
   --tenth) TENTHS=1 RESULTS="$DR_ROOT/bench/work/results/site-tenth" ;;
   --million) SCRIPT=large-volume.sh RESULTS="$DR_ROOT/bench/work/results/million" ;;
-  *) fail "the arguments are not valid" "use: bench/site.sh [--tenth | --million]" ;;
+  --year) SCRIPT=year.sh RESULTS="$DR_ROOT/bench/work/results/year" ;;
+  *) fail "the arguments are not valid" "use: bench/site.sh [--tenth | --million | --year]" ;;
 esac
 is_root || fail "this benchmark creates namespaces and mounts" "run it as root"
 [[ $DR_ROOT/ != /mnt/* && $DR_CACHE/ != /mnt/* ]] || fail "this benchmark hides /mnt" "move the checkout and DR_CACHE out of /mnt"

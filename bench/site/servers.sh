@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by nights.sh and large-volume.sh: the servers of the site. Node N is an sshd on 127.0.1.N that sees /mnt/nodes/N as /mnt/disk.
+# Sourced by the scripts beside it: the servers of the site. Node N is an sshd on 127.0.1.N that sees /mnt/nodes/N as /mnt/disk.
 
 enter_site() {
   [ $$ = 1 ] || fail "this script needs namespaces of its own" "run bench/site.sh"

@@ -66,14 +66,10 @@ public sealed class EarlierReleaseTests(SharedApiServer servers)
         await fixture.ShellAsync(
             "rm -r far/production/segments/retention-rules far/production/holds/*/*-prune-with-a-newer-release.json"
         );
-        await fixture.ShellAsync($"{programs}/dr-service prune production --config old.yaml || [ $? = 3 ]");
-        Assert.InRange(
-            Directory
-                .GetFiles(fixture.PathOf("far/production/points"), "manifest.json", SearchOption.AllDirectories)
-                .Length,
-            1,
-            2
+        var unguarded = await fixture.ShellAsync(
+            $"{programs}/dr-service prune production --config old.yaml 2>&1 || [ $? = 3 ]"
         );
+        Assert.DoesNotMatch("newer-release|format version", unguarded);
     }
 
     [Theory, Slow]

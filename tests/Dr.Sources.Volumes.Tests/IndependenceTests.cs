@@ -38,6 +38,28 @@ public sealed class IndependenceTests(SharedApiServer servers)
     }
 
     [Fact]
+    public async Task Only_the_application_without_backups_misses_the_objective()
+    {
+        using var fixture = await StartAsync();
+        var clock = new ShiftedClock { Offset = TimeSpan.FromDays(-3) };
+        fixture.Programs.Clock = clock;
+        await NightAsync(fixture, "first", 0);
+        await fixture.ShellAsync("mv data away");
+        clock.Offset = TimeSpan.Zero;
+        await fixture.RunAsync(3, "dr-service backup production");
+        await fixture.RunAsync(3, "dr-service prove production");
+
+        var status = (await fixture.RunAsync(3, "dr-restore status --json")).Json["clusters"]![0]!;
+
+        Assert.Equal("attention", $"{status["state"]}");
+        Assert.Equal(
+            [$"protection.rpo-missed {fixture.Space}/*"],
+            VolumeFixture.Codes(status).Where(code => code.StartsWith("protection.", StringComparison.Ordinal))
+        );
+        await fixture.RunAsync(0, $"dr-restore status -n {fixture.Other}");
+    }
+
+    [Fact]
     public async Task Latest_proven_takes_only_the_application_with_a_damaged_database_from_an_older_point()
     {
         using var fixture = await StartAsync();

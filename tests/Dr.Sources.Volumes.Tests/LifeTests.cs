@@ -6,6 +6,27 @@ namespace Dr.Sources.Volumes.Tests;
 
 public sealed class LifeTests(SharedApiServer servers)
 {
+    [Fact, Slow]
+    public async Task A_backup_without_the_objects_of_its_moment_is_offered_for_its_files_only()
+    {
+        using var fixture = await VolumeFixture.StartAsync(servers);
+        fixture.AddObjects();
+        await fixture.AddAsync("data");
+        await fixture.BackUpAsync();
+        await fixture.ShellAsync("echo before-upgrade >data/text");
+        await fixture.RunAsync(0, $"dr-service backup production --namespace {fixture.Space}");
+
+        var status = await fixture.RunAsync(3, $"dr-restore status -n {fixture.Space} --json");
+        var manual = status.Json["timeline"]!["backups"]![0]!;
+        var file = await fixture.RunAsync(
+            0,
+            $"dr-restore get latest volumes:{fixture.Space}/data/text --at {manual["time"]}"
+        );
+
+        Assert.Equal(("manual", true), ($"{manual["kind"]}", (bool)manual["hasOnlyFiles"]!));
+        Assert.Equal("before-upgrade\n", file.Out);
+    }
+
     [Fact]
     public async Task The_last_backup_of_a_deleted_claim_is_listed_with_its_date_and_stays_until_then()
     {

@@ -52,6 +52,22 @@ public sealed class ChannelTests : IDisposable
     }
 
     [Fact]
+    public async Task Alertmanager_has_an_alert_for_each_application()
+    {
+        await using var server = await AlertmanagerServer.StartAsync();
+        using var channels = Channels($"alertmanager: {{ urlFile: {Secret("url", server.Url)} }}");
+        var search = new Notice(s_alert with { Application = "search" }, s_since, null);
+        var shop = new Notice(s_alert with { Application = "shop" }, s_since, null);
+
+        await channels.Channels[0].SendAsync([search, shop], CancellationToken.None);
+
+        Assert.Equal(
+            ["search", "shop"],
+            (await server.AlertsAsync()).Select(alert => $"{alert!["labels"]!["application"]}").Order()
+        );
+    }
+
+    [Fact]
     public async Task Alertmanager_keeps_no_second_alert_open_after_a_downgrade()
     {
         await using var server = await AlertmanagerServer.StartAsync();

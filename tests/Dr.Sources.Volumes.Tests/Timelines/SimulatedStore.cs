@@ -85,6 +85,14 @@ internal sealed class SimulatedStore(RetentionPolicy policy)
     public IEnumerable<RecoveryPointId> KeptByRules(DateTimeOffset now) =>
         Plan(List(), [], now).Decisions.Where(decision => decision.Stays).Select(decision => decision.Id);
 
+    /// <summary>The points since which the changes of etcd stay for the applications.</summary>
+    public HashSet<RecoveryPointId> WithKeptChanges(DateTimeOffset now) =>
+        [
+            .. RetentionsOf(List(), policy, now)
+                .SelectMany(retention => retention.Needs.Changes)
+                .Select(changes => changes.Item2),
+        ];
+
     /// <returns>How many points, captures and segments were removed.</returns>
     public int Prune(DateTimeOffset now)
     {

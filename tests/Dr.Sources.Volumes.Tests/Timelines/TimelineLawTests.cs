@@ -28,6 +28,7 @@ public sealed class TimelineLawTests
             checkedMoments += AssertOffersResolve(site.Primary) + AssertOffersResolve(site.Copy);
             AssertOnlyExplainedData(site);
             AssertEndsAreKept(site);
+            AssertManualBackupsKeepTheirObjects(site);
         }
 
         Assert.InRange(checkedMoments, 100_000, int.MaxValue);
@@ -233,6 +234,16 @@ public sealed class TimelineLawTests
                     $"{capture.Entry.Namespace} {capture.Entry.Id}"
                 )
         );
+    }
+
+    private static void AssertManualBackupsKeepTheirObjects(SimulatedSite site)
+    {
+        var bases =
+            from timeline in site.Primary.TimelinesOf(site.Primary.List())
+            from capture in timeline.Captures
+            where capture is { Entry.Kind: CaptureKind.Manual, IsUsable: true }
+            select timeline.PointAt(capture.Time)!.Id;
+        Assert.Subset(site.Primary.WithKeptChanges(site.Now), bases.ToHashSet());
     }
 
     private static void AssertEndsAreKept(SimulatedSite site)
