@@ -41,11 +41,11 @@ public sealed class IndependenceTests(SharedApiServer servers)
     public async Task Only_the_application_without_backups_misses_the_objective()
     {
         using var fixture = await StartAsync();
-        var clock = new ShiftedClock { Offset = TimeSpan.FromDays(-3) };
+        var clock = new ShiftedClock();
         fixture.Programs.Clock = clock;
         await NightAsync(fixture, "first", 0);
         await fixture.ShellAsync("mv data away");
-        clock.Offset = TimeSpan.Zero;
+        clock.Offset = TimeSpan.FromDays(3);
         await fixture.RunAsync(3, "dr-service backup production");
         await fixture.RunAsync(3, "dr-service prove production");
 
