@@ -185,7 +185,8 @@ public sealed class BucketTests(SharedApiServer servers, SharedMinio minio)
             configLocks.Add(await owner.LockOfAsync($"dr/production/{lab.Repository}/config"));
         }
 
-        Assert.InRange(configLocks.Count, 3, 5);
+        // A copy gets the repository after its first point, which therefore does not extend that lock.
+        Assert.InRange(configLocks.Count, 3, store == "far" ? 6 : 5);
         Assert.InRange(
             (await owner.VersionsAsync($"dr/production/{lab.Repository}/data/")).Sum(pack => pack.Size) >> 20 ?? 0,
             1,

@@ -12,11 +12,11 @@ public sealed class CapturedClaimTests(SharedApiServer servers)
         await fixture.AddAsync("data");
         await fixture.BackUpAsync();
         await fixture.ShellAsync("echo before >data/text");
-        var before = await fixture.RunAsync(0, $"dr-service backup production -n {fixture.Space} --json");
+        await fixture.AddAsync("new");
+        var before = await fixture.RunAsync(3, $"dr-service backup production -n {fixture.Space} --json");
         await fixture.DeleteAsync("pvc/data");
         await fixture.DeleteAsync($"pv/{fixture.Space}-data");
         await fixture.AddAsync("data");
-        await fixture.AddAsync("new");
 
         var after = await fixture.RunAsync(3, $"dr-service backup production -n {fixture.Space} --json");
         var restore =

@@ -71,7 +71,7 @@ public sealed class LostDataTests(SharedApiServer servers)
 
         Assert.Equal("suspect proven", await fixture.StatesAsync("--store far"));
         Assert.NotNull(primary.Json["copies"]![0]!["problem"]);
-        Assert.Equal(["volumes.damaged volumes"], VolumeFixture.Codes(backup.Json));
+        Assert.Equal([$"volumes.damaged {fixture.Space}/*"], VolumeFixture.Codes(backup.Json));
         await fixture.RestoreAsync(0, "data", "latest-proven --store far");
     }
 
@@ -93,7 +93,7 @@ public sealed class LostDataTests(SharedApiServer servers)
         var backup = await fixture.RunAsync(3, "dr-service backup production --accept volumes --json");
         await fixture.RunAsync(0, "dr-service prune production");
 
-        Assert.Equal(["volumes.snapshots-lost volumes"], VolumeFixture.Codes(backup.Json));
+        Assert.Equal([$"volumes.snapshots-lost {fixture.Space}/*"], VolumeFixture.Codes(backup.Json));
         Assert.Equal("stored suspect", await fixture.StatesAsync());
     }
 

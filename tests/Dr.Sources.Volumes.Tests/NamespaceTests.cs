@@ -219,7 +219,7 @@ public sealed class NamespaceTests(SharedApiServer servers)
     }
 
     [Fact, Slow]
-    public async Task A_lost_pack_stops_only_the_copy_of_its_namespace_and_a_capture_of_another_asks_for_a_point()
+    public async Task A_lost_pack_stops_only_the_copy_of_its_namespace()
     {
         using var fixture = await VolumeFixture.StartAsync(servers);
         fixture.AddCopy();
@@ -234,10 +234,8 @@ public sealed class NamespaceTests(SharedApiServer servers)
         File.Delete($"{fixture.Stored}/data/{lost[..2]}/{lost}");
         await fixture.ShellAsync("echo noon >media/text");
 
-        var capture = await fixture.RunAsync(3, $"dr-service backup production -n {fixture.Other} --json");
+        await fixture.RunAsync(0, $"dr-service backup production -n {fixture.Other}");
         await fixture.RunAsync(4, "dr-service copy production");
-
-        Assert.Equal(["protection.partial production"], VolumeFixture.Codes(capture.Json));
         var text = await fixture.RunAsync(
             0,
             $"dr-restore get latest volumes:{fixture.Other}/media/text --at now --store far"
