@@ -103,6 +103,11 @@ public sealed class LifeTests(SharedApiServer servers)
         var after = await StatusAsync(fixture, 0);
 
         Assert.Equal([$"volumes.not-restored {fixture.Space}/*"], VolumeFixture.Codes(before));
+        Assert.Contains(
+            $"/data --from {lost} --overwrite",
+            $"{before["findings"]![0]!["hint"]}",
+            StringComparison.Ordinal
+        );
         Assert.Null(Assert.Single(before["kept"]!.AsArray())!["until"]);
         Assert.Equal("orders", await fixture.ShellAsync("cat data/text"));
         Assert.NotNull(Assert.Single(after["kept"]!.AsArray())!["until"]);
@@ -124,8 +129,9 @@ public sealed class LifeTests(SharedApiServer servers)
         await fixture.RunAsync(0, $"dr-service hold production {lost} --because audit");
 
         await fixture.RunAsync(0, $"dr-service release production {lost}");
+        await fixture.RunAsync(2, $"dr-service release production {lost}");
         await StatusAsync(fixture, 3);
-        await fixture.RunAsync(0, $"dr-service release production {lost}");
+        await fixture.RunAsync(0, $"dr-service release production {lost} --replaced-cluster");
         await fixture.RunAsync(0, "dr-service prune production");
         var released = await StatusAsync(fixture, 0);
         await fixture.BackUpAsync();
@@ -137,6 +143,35 @@ public sealed class LifeTests(SharedApiServer servers)
         Assert.Equal("orders\n", file.Out);
         Assert.Empty(released["kept"]!.AsArray());
         Assert.Equal(("proven", "proven"), (await fixture.StatesAsync(), await fixture.StatesAsync("--store far")));
+    }
+
+    [Fact, Slow]
+    public async Task A_restore_of_the_new_clusters_own_files_takes_the_mark_away()
+    {
+        using var fixture = await VolumeFixture.StartAsync(servers);
+        var lost = await ReplaceClusterAsync(fixture);
+
+        await fixture.RestoreAsync(0, "data", lost);
+        await fixture.RestoreAsync(0, "data");
+        await fixture.BackUpAsync();
+
+        Assert.Equal([$"volumes.not-restored {fixture.Space}/*"], VolumeFixture.Codes(await StatusAsync(fixture, 3)));
+    }
+
+    [Fact, Slow]
+    public async Task The_proof_of_a_claim_does_not_count_for_its_successor()
+    {
+        using var fixture = await VolumeFixture.StartAsync(servers);
+        await fixture.AddAsync("data");
+        await fixture.BackUpAsync();
+        await fixture.RunAsync(0, "dr-service prove production");
+        await DeleteAsync(fixture, "data");
+        await fixture.AddAsync("data");
+        await fixture.BackUpAsync();
+
+        await fixture.RunAsync(3, $"dr-restore status -n {fixture.Space}");
+        await fixture.RunAsync(0, "dr-service prove production");
+        await fixture.RunAsync(0, $"dr-restore status -n {fixture.Space}");
     }
 
     private static async Task DeleteAsync(VolumeFixture fixture, string claim)

@@ -79,7 +79,15 @@ public sealed class ProofRecorder : IDisposable
         return await AppendAsync(proof, cancellationToken);
 
         static Finding WithoutDamage(Finding finding) =>
-            finding.IsDamage ? finding with { Severity = Severity.Warning, IsDamage = false } : finding;
+            finding.IsDamage
+                ? new(
+                    Severity.Warning,
+                    Codes.Proof.NotCovered,
+                    finding.Subject,
+                    $"{finding.Application} is not proven, because its files were damaged in the store that the proof has read",
+                    "repair that store, and prove a new point"
+                )
+                : finding;
     }
 
     /// <summary>Repeats a proof with the rate and the damage of the changes that lead to its point. The point is good, so damage is a warning.</summary>

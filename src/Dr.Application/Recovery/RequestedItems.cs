@@ -133,6 +133,6 @@ internal static class RequestedItems
             Codes.Continuous.NewerChanges,
             newer.Key,
             $"the store has changes up to {RestoreMoment.Text(newer.Value)}, which this run does not restore",
-            "to include them, restore `latest` with `--at now`"
+            "to include them, add `--at now`"
         );
 }

@@ -11,7 +11,7 @@ public static class KeptStateText
     public static string DescribeEnd(this KeptState state) =>
         state.Until is { } until
             ? $"kept until {until.UtcDateTime:yyyy-MM-dd}"
-            : "kept until it is restored, or you end that with `dr-service release`";
+            : "kept until it is restored, or you end that with `dr-service release --replaced-cluster`";
 
     public static string Describe(this KeptState state) =>
         $"{state.Why}; {HumanText.Size(state.Backup.Bytes)}, {state.DescribeEnd()}; {ApplicationCommands.OptionOf(state.Backup)}";

@@ -18,7 +18,10 @@ public sealed record CatalogEntry(RecoveryPoint Point, PointState OwnState, IRea
         OwnState == PointState.Proven && Point.IsAbnormal ? PointState.Verified : OwnState;
 
     /// <summary>Of single applications: what the store lacks, and what a check has found and no later one has cleared.</summary>
-    public IEnumerable<Finding> Damage => MissingShared.Concat(PointStates.OpenDamage(Proofs));
+    public IEnumerable<Finding> Damage => MissingShared.Concat(PointStates.OpenDamage(Proofs)).Concat(Inherited);
+
+    /// <summary>See <see cref="InheritedDamage"/>.</summary>
+    internal IReadOnlyList<Finding> Inherited { get; init; } = [];
 
     /// <summary>The shared data that it needs and the store lacks, with a finding for each application.</summary>
     public IReadOnlyList<Finding> MissingShared { get; init; } = [];

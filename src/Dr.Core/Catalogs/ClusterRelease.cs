@@ -7,7 +7,7 @@ using Dr.Stores;
 namespace Dr.Catalogs;
 
 /// <summary>The user's signed statement that the data of a replaced cluster is no longer needed.</summary>
-/// <remarks>It is stored among the holds of the newest point, and so lasts until a later manifest has recorded it.</remarks>
+/// <remarks>It is stored among the holds of that cluster's points and of the newest, and so lasts for as long as it is needed.</remarks>
 /// <param name="Uid">See <see cref="ClusterLife.Uid"/>.</param>
 public sealed record ClusterRelease(ClusterName Cluster, string Uid, string Because, string Who, DateTimeOffset At)
 {
@@ -20,7 +20,7 @@ public sealed record ClusterRelease(ClusterName Cluster, string Uid, string Beca
 
     public string Version { get; init; } = "1.0";
 
-    /// <summary>Adds the replaced clusters that the newest manifest records.</summary>
+    /// <summary>Adds the replaced clusters that the manifests record.</summary>
     /// <remarks>What the points of an earlier release have left behind may have been restored long ago, without a record.</remarks>
     internal static async Task<CatalogListing> AddReplacedAsync(
         CatalogListing listing,
@@ -30,8 +30,10 @@ public sealed record ClusterRelease(ClusterName Cluster, string Uid, string Beca
         CancellationToken cancellationToken
     )
     {
-        var lives = listing.Points.Select(entry => entry.Point.Lives).FirstOrDefault(recorded => recorded is not null);
-        var replaced = lives?.Where(life => life.ReplacedAt is not null).ToList() ?? [];
+        var lives = ClusterLives.Of(
+            listing.Points.Select(entry => entry.Point).Where(point => point.Lives is not null)
+        );
+        var replaced = lives.Where(life => life.ReplacedAt is not null).ToList();
         return listing with { Replaced = await ApplyAsync(replaced, reader, layout, trusted, cancellationToken) };
     }
 

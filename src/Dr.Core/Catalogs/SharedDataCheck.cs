@@ -40,6 +40,7 @@ internal sealed class SharedDataCheck(IObjectReader reader, StoreLayout layout, 
                 SharedSize = listing.SharedSize + status.Size,
                 WithUnattributedLoss = [.. listing.WithUnattributedLoss, .. status.WithUnattributedLoss],
             };
+            listing = InheritedDamage.AddTo(listing, shared);
         }
         return listing;
     }

@@ -35,8 +35,14 @@ public static class CopySelection
         return [.. plan.Decisions.Where(decision => decision.Stays).Select(decision => decision.Id)];
     }
 
-    /// <summary>Whether the point failed a check in the target that it did not fail in the source.</summary>
-    internal static bool HasFailedInTarget(CatalogEntry copy, CatalogEntry original) =>
+    /// <summary>The checks that a suspect point has failed in the target, and not in the source.</summary>
+    internal static List<Proof> FailedInTarget(CatalogEntry copy, CatalogEntry original) =>
         copy.State == PointState.Suspect
-        && copy.Proofs.Any(proof => proof.HasFoundDamage() && original.Proofs.All(other => other.At != proof.At));
+            ?
+            [
+                .. copy.Proofs.Where(proof =>
+                    proof.HasFoundDamage() && original.Proofs.All(other => other.At != proof.At)
+                ),
+            ]
+            : [];
 }

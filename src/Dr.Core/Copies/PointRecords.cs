@@ -26,13 +26,20 @@ internal sealed class PointRecords(ObjectCopier objects, OriginalCheck originals
         foreach (var (copy, original) in target.Points.Join(source.Points, IdOf, IdOf, (one, other) => (one, other)))
         {
             await _records.CopyAsync(holds[IdOf(copy)], null, cancellationToken);
-            // A later proof of the original would hide that the copy is damaged.
-            if (CopySelection.HasFailedInTarget(copy, original))
+            var failed = CopySelection.FailedInTarget(copy, original);
+            if (failed.Count > 0)
             {
                 findings.Add(CopyReport.OfFailedCheck(copy, objects.Target.Description, targetName));
-                continue;
             }
-            await CopyProofsAsync(original.Point, proofs[IdOf(copy)], copy.LostSize == 0, cancellationToken);
+            // A later proof of the original must not hide that the copy is damaged.
+            await CopyProofsAsync(
+                original.Point,
+                proofs[IdOf(copy)],
+                proof =>
+                    !failed.Exists(failure => !failure.Passed || PointStates.Covers(proof.Level, failure.Level))
+                    && (copy.LostSize == 0 || proof.HasFoundDamage()),
+                cancellationToken
+            );
         }
         var drills = await _records.MissingAsync(objects.From.DrillsPrefix, cancellationToken);
         await _records.CopyAsync(drills, null, cancellationToken);
@@ -54,14 +61,14 @@ internal sealed class PointRecords(ObjectCopier objects, OriginalCheck originals
     public async Task CopyProofsAsync(RecoveryPoint point, CancellationToken cancellationToken)
     {
         var proofs = await _records.MissingAsync($"{objects.From.ProofsPrefix}{point.Id}/", cancellationToken);
-        await CopyProofsAsync(point, proofs, isIntact: true, cancellationToken);
+        await CopyProofsAsync(point, proofs, _ => true, cancellationToken);
     }
 
     // A failed proof applies to the copy too, unless the cause is damage to the original's bytes or to its shared data.
     private Task CopyProofsAsync(
         RecoveryPoint point,
         IEnumerable<ObjectKey> keys,
-        bool isIntact,
+        Func<Proof, bool> isWanted,
         CancellationToken cancellationToken
     ) =>
         _records.CopyAsync(
@@ -69,9 +76,9 @@ internal sealed class PointRecords(ObjectCopier objects, OriginalCheck originals
             async content =>
             {
                 var proof = Proof.Parse(content, $"a proof of {point.Id}");
-                if (!proof.HasFoundDamage())
+                if (!isWanted(proof) || !proof.HasFoundDamage())
                 {
-                    return isIntact;
+                    return isWanted(proof);
                 }
                 return proof.Level != ProofLevel.Stored
                     && !IsFailureOfSharedData(proof)

@@ -10,7 +10,9 @@ public static class ClusterLives
         IReadOnlyList<ClusterLife> lives = [];
         foreach (var point in points.Reverse())
         {
-            lives = point.Lives ?? After(lives, point.ClusterUid, point.Id, point.StartedAt);
+            lives = point.Lives is { } recorded
+                ? [.. Others(lives, recorded, point.StartedAt), .. recorded]
+                : After(lives, point.ClusterUid, point.Id, point.StartedAt);
         }
         return lives;
     }
@@ -28,10 +30,19 @@ public static class ClusterLives
         {
             return lives;
         }
-        // If an earlier cluster is back, its etcd was restored, and the clusters since then were only stand-ins.
-        var earlier = lives
-            .TakeWhile(life => life.Uid != uid)
-            .Select(life => life with { ReplacedAt = life.ReplacedAt ?? startedAt });
-        return [.. earlier, new(uid, point)];
+        ClusterLife[] present = [new(uid, point)];
+        return [.. Others(lives, present, startedAt), .. present];
     }
+
+    /// <summary>The lives that a later point does not have, as replaced. Its backup may not have seen them, if it had another store or other keys.</summary>
+    private static IEnumerable<ClusterLife> Others(
+        IEnumerable<ClusterLife> lives,
+        IReadOnlyList<ClusterLife> later,
+        DateTimeOffset startedAt
+    ) =>
+        later.Count == 0
+            ? lives
+            : lives
+                .ExceptBy(later.Select(life => life.Uid), life => life.Uid)
+                .Select(life => life with { ReplacedAt = life.ReplacedAt ?? startedAt });
 }

@@ -72,35 +72,37 @@ public sealed class PointHolds(
 
     /// <summary>Gives up the last state of a replaced cluster.</summary>
     /// <param name="id">One of its points.</param>
-    /// <returns>Null if the point is not of such a cluster, or if it has a hold. The user releases that first.</returns>
-    public async Task<ClusterLife?> ReleaseClusterAsync(
+    /// <exception cref="DrException">The point is not of such a cluster (<see cref="ErrorCode.Usage"/>).</exception>
+    public async Task<ClusterLife> ReleaseClusterAsync(
         RecoveryPointId id,
         string because,
         string who,
         CancellationToken cancellationToken
     )
     {
-        if ((await _book.ReadAsync(store, cancellationToken)).Contains(id))
-        {
-            return null;
-        }
         var listing = await _catalog.ListAsync(cancellationToken);
         var uid = listing.Points.FirstOrDefault(entry => entry.Point.Id == id)?.Point.ClusterUid;
-        var life = listing.Replaced.FirstOrDefault(life =>
-            life.ReleasedAt is null && (life.LastPoint == id || life.Uid == uid)
-        );
-        if (life is null)
-        {
-            return null;
-        }
+        var life =
+            listing.Replaced.FirstOrDefault(life => life.LastPoint == id || life.Uid == uid)
+            ?? throw new DrException(
+                ErrorCode.Usage,
+                $"point {id} is not of a cluster that was replaced",
+                "`dr-restore status` lists the replaced clusters with their last points"
+            );
         var at = new[] { clock.GetUtcNow(), life.ReplacedAt!.Value }.Max();
-        await SignedDocuments.CommitAsync(
-            store,
-            layout.Hold(listing.Points[0].Point.Id, at, ClusterRelease.Word),
-            DrJson.ToBytes(new ClusterRelease(layout.Cluster, life.Uid, because, who, at)),
-            signingKey,
-            cancellationToken
-        );
+        var release = DrJson.ToBytes(new ClusterRelease(layout.Cluster, life.Uid, because, who, at));
+        foreach (
+            var entry in listing.Points.Where(entry => entry == listing.Points[0] || entry.Point.ClusterUid == life.Uid)
+        )
+        {
+            await SignedDocuments.CommitAsync(
+                store,
+                layout.Hold(entry.Point.Id, at, ClusterRelease.Word),
+                release,
+                signingKey,
+                cancellationToken
+            );
+        }
         return life with { ReleasedAt = at };
     }
 

@@ -22,6 +22,9 @@ public static class HeldClaims
     /// <summary>On a claim: the last run that wrote its files.</summary>
     public const string FilledBy = "dr-restore/filled-by";
 
+    /// <summary>On a claim: the uid of the other cluster from which a restore has brought its files.</summary>
+    public const string RestoredFrom = "dr-restore/restored-from";
+
     /// <summary>On a held claim: the volume that was provisioned for it.</summary>
     public const string OwnVolume = "dr-restore/volume";
 

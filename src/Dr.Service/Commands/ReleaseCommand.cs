@@ -20,6 +20,11 @@ internal sealed class ReleaseCommand : DrCommand
     };
     private readonly Option<string> _because = ServiceArguments.Because(required: false);
 
+    private readonly Option<bool> _replaced = new("--replaced-cluster")
+    {
+        Description = "give up the last state of the replaced cluster that has this point; its holds stay",
+    };
+
     public ReleaseCommand(ProgramEnvironment environment)
         : base(
             environment,
@@ -30,6 +35,7 @@ internal sealed class ReleaseCommand : DrCommand
         Arguments.Add(_cluster = ServiceArguments.Cluster(environment));
         Arguments.Add(_point);
         Options.Add(_because);
+        Options.Add(_replaced);
         Options.Add(new StoreOption(environment));
     }
 
@@ -49,8 +55,9 @@ internal sealed class ReleaseCommand : DrCommand
         var id = await composition.IdentifyAsync(point, cancellationToken);
         var because = invocation.Value(_because) ?? "no reason was given";
         var who = ServiceArguments.Who(invocation.ProgramEnvironment);
-        if (await composition.ReleaseClusterAsync(id, because, who, cancellationToken) is { } replaced)
+        if (invocation.Value(_replaced))
         {
+            var replaced = await composition.ReleaseClusterAsync(id, because, who, cancellationToken);
             invocation.Write(
                 new Released(id, []) { ReplacedCluster = replaced },
                 console =>
@@ -76,7 +83,7 @@ internal sealed class ReleaseCommand : DrCommand
 
     private sealed record Released(RecoveryPointId Id, IReadOnlyList<Hold> Ended)
     {
-        /// <summary>Null unless the point had no hold, and its cluster was replaced.</summary>
+        /// <summary>Null without <c>--replaced-cluster</c>.</summary>
         public ClusterLife? ReplacedCluster { get; init; }
     }
 }

@@ -97,7 +97,7 @@ internal sealed class PruneComposition(
     }
 
     /// <inheritdoc cref="PointHolds.ReleaseClusterAsync"/>
-    public async Task<ClusterLife?> ReleaseClusterAsync(
+    public async Task<ClusterLife> ReleaseClusterAsync(
         RecoveryPointId id,
         string because,
         string who,

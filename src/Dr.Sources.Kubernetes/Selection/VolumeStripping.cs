@@ -59,7 +59,8 @@ internal static class VolumeStripping
                             HeldClaims.HeldBy,
                             HeldClaims.OwnVolume,
                             HeldClaims.FilledBy,
-                            HeldClaims.RefilledBy
+                            HeldClaims.RefilledBy,
+                            HeldClaims.RestoredFrom
                         );
                 }
             },

@@ -3,6 +3,7 @@ using Dr.Infrastructure.Wording;
 using Dr.Manifests;
 using Dr.Modules.Sources;
 using Dr.Protection;
+using Dr.Segments;
 using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Proving;
@@ -36,7 +37,9 @@ internal sealed class ApplicationRow(ApplicationTimeline timeline, OverviewQuery
         var proven = _points.Find(point => point.IsProven);
         var isProven =
             claims.Count > 0
-            && proven?.Snapshots.Select(snapshot => snapshot.Name).ToHashSet().IsSupersetOf(claims) == true;
+            && proven?.Snapshots.Select(snapshot => snapshot.Name).ToHashSet().IsSupersetOf(claims) == true
+            && proven.IsOfSameCluster(newest)
+            && _lives.AreContinuous(proven.Snapshots, timeline.Present!.Snapshots);
         return reached with
         {
             Findings = [.. reached.Findings, .. timeline.Replaced.Select(FindNotRestored).OfType<Finding>()],
@@ -91,14 +94,17 @@ internal sealed class ApplicationRow(ApplicationTimeline timeline, OverviewQuery
         {
             return null;
         }
-        var point = timeline.LastPointOf(cluster)!;
+        var last = _lives.Ended().Find(life => life.Cluster == cluster)?.Last ?? timeline.LastBackupsOf(cluster)[0];
+        var option = last is CaptureBackup capture
+            ? $"--at {RestoreMoment.Text(capture.Time)}"
+            : $"--from {((PointBackup)last).Id}";
         var names = string.Join(", ", claims.Select(claim => ClaimName.Of(claim.Name).Name));
         return new(
             Severity.Warning,
             Codes.Volumes.NotRestored,
             $"{ClaimName.AllOf(timeline.Name)}",
-            $"the cluster was replaced, and the files that {timeline.Name} had in the old one have not been restored: {names}",
-            $"restore them from {point.Id} (docs/guides/restore-volumes.md), and take a backup. If no data of the old cluster is needed any more, run `dr-service release {point.Point.Cluster} {cluster.LastPoint}`"
+            $"the cluster was replaced, and the files that {timeline.Name} had in the old one at {HumanText.Time(last.Moment)} have not been restored: {names}",
+            $"if they are to replace its present files, run `dr-restore restore pvc/{claims[0].Name} {option} --overwrite` for each claim, and take a backup. If no data of that cluster is needed any more, run `dr-service release {timeline.Points[0].Point.Cluster} {cluster.LastPoint} --replaced-cluster`"
         );
     }
 

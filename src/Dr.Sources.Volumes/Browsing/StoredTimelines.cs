@@ -52,24 +52,12 @@ internal sealed class StoredTimelines(
     {
         var retention = new RetentionContext(query.Listing, query.Policy, query.Now);
         var timelines = await Reader(null)
-            .ReadAsync(query.Listing, all => Wanted(all.Until(query.Now)), cancellationToken);
-        return Overview(timelines, query, engines);
-
-        IEnumerable<CaptureBackup> Wanted(ApplicationTimeline timeline)
-        {
-            // The last state of a claim that is gone may be in any capture.
-            if (new ClaimLives(timeline).Ended().Exists(retention.Keeps))
-            {
-                return timeline.Captures;
-            }
-            // A claim that no point has seen shows only in a capture that has outlasted its age.
-            var outlasted = query.Now.AddHours(-query.Policy.Hourly).AddDays(-2);
-            var oldest = timeline.Captures.Where(capture =>
-                capture.Entry.Kind != CaptureKind.Manual && capture.CompletedAt < outlasted
+            .ReadAsync(
+                query.Listing,
+                timeline => ForEndedLives(timeline.Until(query.Now), retention),
+                cancellationToken
             );
-            var needsNewest = timeline.CaptureAfterPoints is not null || timeline.Present?.HasApplication != true;
-            return timeline.Captures.Take(needsNewest ? 1 : 0).Concat(oldest.TakeLast(1));
-        }
+        return Overview(timelines, query, engines);
     }
 
     public async Task<LogOverview> ReadLogsAsync(
@@ -167,7 +155,9 @@ internal sealed class StoredTimelines(
         var timelines = await Reader(null)
             .ReadWithLogsAsync(
                 listing,
-                timeline => timeline.Captures.Where(capture => capture.Entry.Kind == CaptureKind.Manual),
+                timeline =>
+                    ForEndedLives(timeline.Until(now), context)
+                        .Concat(timeline.Captures.Where(capture => capture.Entry.Kind == CaptureKind.Manual)),
                 cancellationToken
             );
         return ApplicationNeeds.Join(timelines.ConvertAll(timeline => new TimelineRetention(timeline, context).Needs));
@@ -190,6 +180,26 @@ internal sealed class StoredTimelines(
         (await new CaptureLog(store, layout, []).ListAsync(null, cancellationToken)).Max(same =>
             (DateTimeOffset?)same.First().CompletedAt
         );
+
+    /// <summary>The captures that show which claims exist, and the last state of those that are gone.</summary>
+    private static IEnumerable<CaptureBackup> ForEndedLives(ApplicationTimeline timeline, RetentionContext retention)
+    {
+        // That state may be in any capture.
+        if (new ClaimLives(timeline).Ended().Exists(retention.Keeps))
+        {
+            return timeline.Captures;
+        }
+        var ofReplaced = timeline.Captures.Where(capture =>
+            retention.Clusters.Any(cluster => capture.CompletedAt < cluster.ReplacedAt)
+        );
+        // A claim that no point has seen shows only in a capture that has outlasted its age.
+        var outlasted = retention.Now.AddHours(-retention.Policy.Hourly).AddDays(-2);
+        var oldest = timeline.Captures.Where(capture =>
+            capture.Entry.Kind != CaptureKind.Manual && capture.CompletedAt < outlasted
+        );
+        var needsNewest = timeline.CaptureAfterPoints is not null || timeline.Present?.HasApplication != true;
+        return timeline.Captures.Take(needsNewest ? 1 : 0).Concat(oldest.TakeLast(1)).Concat(ofReplaced);
+    }
 
     private static DateTimeOffset NewestTimeIn(CatalogListing listing) =>
         listing.UsableSince().Select(point => point.Time).DefaultIfEmpty().Max();

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Restores;
 
 namespace Dr.Sources.Volumes.Cluster;
 
@@ -149,7 +150,7 @@ public sealed record ClusterStorage(
         return new ClusterVolume(volume)
         {
             Claim = claim is null ? null : $"{wanted.TextAt("namespace")}/{wanted.TextAt("name")}",
-            RestoredFrom = claim.TextAt("metadata", "annotations", ClusterVolume.RestoredFromAnnotation),
+            RestoredFrom = claim.TextAt("metadata", "annotations", HeldClaims.RestoredFrom),
             Labels = labels.DistinctBy(label => label.Key).ToDictionary(label => label.Key, label => $"{label.Value}"),
         };
     }

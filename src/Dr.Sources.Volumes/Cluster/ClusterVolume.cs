@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Restores;
 using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Cluster;
@@ -11,9 +12,6 @@ public sealed record ClusterVolume(JsonObject Content)
 
     /// <summary>No node has it. While the affinity of a volume requires it, no pod is scheduled for that volume, and no kubelet mounts it.</summary>
     public const string WaitingLabel = "dr-restore/waiting-for-data";
-
-    /// <summary>On a claim that has got the files of another cluster: the uid of that cluster.</summary>
-    public const string RestoredFromAnnotation = "dr-restore/restored-from";
 
     private static readonly string[] s_settings =
     [
@@ -38,7 +36,7 @@ public sealed record ClusterVolume(JsonObject Content)
     /// <summary>The parts of <see cref="Claim"/>.</summary>
     public ClaimName? BoundTo => Claim is null ? null : ClaimName.Of(Claim);
 
-    /// <summary>See <see cref="RestoredFromAnnotation"/>; null without it.</summary>
+    /// <summary>See <see cref="HeldClaims.RestoredFrom"/>; null without it.</summary>
     public string? RestoredFrom { get; init; }
 
     /// <summary>Its own labels, and those of its claim.</summary>

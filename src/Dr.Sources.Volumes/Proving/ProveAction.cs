@@ -47,6 +47,7 @@ internal sealed class ProveAction(VolumeTools tools, RestoreSource.FromPoint sou
         var listing = await VolumesListing.ReadAsync(source.Reader.Store, source.Reader.Layout, cancellationToken);
         var byRepository = snapshots.GroupBy(snapshot => snapshot.Repository).ToList();
         var part = rotation.PartOf(byRepository.Sum(same => listing[same.Key].Sizes.Values.Sum()));
+        var earlier = await KnownDamage.ReadAsync(source, cancellationToken);
         _findings.Clear();
         foreach (var same in byRepository)
         {
@@ -56,7 +57,10 @@ internal sealed class ProveAction(VolumeTools tools, RestoreSource.FromPoint sou
             var known = _findings.Count;
             await TryAsync(
                 same,
-                async () => _findings.AddRange(await FindDamageAsync(restic, sizes, [.. same], part, cancellationToken))
+                async () =>
+                    _findings.AddRange(
+                        await FindDamageAsync(restic, sizes, [.. same], part, earlier, cancellationToken)
+                    )
             );
             if (_findings.Count > known)
             {
@@ -176,6 +180,7 @@ internal sealed class ProveAction(VolumeTools tools, RestoreSource.FromPoint sou
         Dictionary<ResticFile, long> stored,
         List<VolumeSnapshot> snapshots,
         string part,
+        KnownDamage earlier,
         CancellationToken cancellationToken
     )
     {
@@ -184,7 +189,8 @@ internal sealed class ProveAction(VolumeTools tools, RestoreSource.FromPoint sou
             .Prepend(ResticFile.Configuration);
         var damage = needed.Except(stored.Keys).ToList() is [var missing, ..]
             ? ResticCheck.Damaged(restic.Files, $"{missing} is missing")
-            : await ResticCheck.RunAsync(restic, part, cancellationToken);
+            : await earlier.RecheckAsync(restic.Files, stored.Keys, cancellationToken)
+                ?? await ResticCheck.RunAsync(restic, part, cancellationToken);
         return damage is null ? [] : ResticCheck.ForEach(snapshots, damage);
     }
 

@@ -19,7 +19,7 @@ internal sealed class MarkAction(RestoreSource.FromPoint source, TargetApi api) 
 
     public bool RerunOnResume => true;
 
-    /// <summary>Adds the step if a running cluster gets the files of another one.</summary>
+    /// <summary>Adds the step if a running cluster gets the files of another one, or its own while it waits for those.</summary>
     public static async Task<RestorePlan> AddAsync(
         RestorePlan plan,
         RestoreSource.FromPoint source,
@@ -36,15 +36,18 @@ internal sealed class MarkAction(RestoreSource.FromPoint source, TargetApi api) 
             return plan;
         }
         using var client = await api.ConnectAsync(cancellationToken);
-        if (await ClusterStorage.FindUidAsync(client, cancellationToken) is not { } target || target == uid)
+        if (
+            await ClusterStorage.FindUidAsync(client, cancellationToken) is not { } target
+            || (target == uid && !AwaitsOtherCluster(source))
+        )
         {
             return plan;
         }
         var step = new RestoreStep(
             Id,
-            "mark the claims as restored from the other cluster",
+            "record in the claims which cluster their files are from",
             [VolumesSteps.Finish],
-            $"remove the annotation {ClusterVolume.RestoredFromAnnotation} from them"
+            $"remove the annotation {HeldClaims.RestoredFrom} from them"
         );
         return plan.With([], [step.AfterBarriers(PlanBarrier.Finished)]);
     }
@@ -60,12 +63,18 @@ internal sealed class MarkAction(RestoreSource.FromPoint source, TargetApi api) 
             .Where(item =>
                 restored.Contains(item.Volume) && item.Claim == item.Snapshot.Name && !item.Snapshot.IsUnbound()
             )
-            .Select(item => VolumeObjects.ClaimOf(item.Claim));
-        var annotations = new Dictionary<string, string?> { [ClusterVolume.RestoredFromAnnotation] = UidOf(source) };
+            .Select(item => item.Snapshot);
         using var client = await api.ConnectAsync(cancellationToken);
+        var isOwnCluster = await ClusterStorage.FindUidAsync(client, cancellationToken) == UidOf(source);
         var marked = 0;
-        foreach (var claim in claims)
+        foreach (var snapshot in claims)
         {
+            var claim = VolumeObjects.ClaimOf(snapshot.Name);
+            // Null removes the mark, if the files are from before that restore.
+            var annotations = new Dictionary<string, string?>
+            {
+                [HeldClaims.RestoredFrom] = isOwnCluster ? snapshot.RestoredFrom : UidOf(source),
+            };
             if (await client.FindAsync(claim, cancellationToken) is not null)
             {
                 await client.PatchAsync(claim, new { metadata = new { annotations } }, cancellationToken);
@@ -74,6 +83,9 @@ internal sealed class MarkAction(RestoreSource.FromPoint source, TargetApi api) 
         }
         return StepOutcome.Of($"{marked} marked");
     }
+
+    private static bool AwaitsOtherCluster(RestoreSource.FromPoint source) =>
+        (source.Base ?? source).Point.Lives?.Any(life => life.IsAwaited) == true;
 
     private static string? UidOf(RestoreSource.FromPoint source) => (source.Base ?? source).Point.ClusterUid;
 }

@@ -14,6 +14,9 @@ internal static class ResticCheck
     // restic's exit code for errors that it found. It has others if it crashes, or is killed for lack of memory.
     private const int FoundErrors = 1;
 
+    // The next proof reads these again.
+    private const int MaxNamedPacks = 3;
+
     /// <param name="part">For <c>--read-data-subset</c>; null to check only the structure.</param>
     /// <returns>Null if the repository is intact.</returns>
     /// <exception cref="DrException">The result is unknown.</exception>
@@ -32,15 +35,23 @@ internal static class ResticCheck
         {
             return null;
         }
+        if (
+            result.ExitCode is not (FoundErrors or ResticOutput.WrongPassword)
+            || await restic.Files.WasPrunedAsync(before.Keys, cancellationToken)
+        )
+        {
+            throw restic.Failure("check the data", result);
+        }
+
+        var stored = await restic.Files.ListAsync(ResticFile.Data, cancellationToken);
+        var packs = string.Concat(
+            NamedPacks.In(result.Error, stored.Keys).Take(MaxNamedPacks).Select(pack => $"; {pack}")
+        );
         // restic's errors may name files, and a proof is not encrypted.
-        return
-            result.ExitCode is FoundErrors or ResticOutput.WrongPassword
-            && !await restic.Files.WasPrunedAsync(before.Keys, cancellationToken)
-            ? Damaged(restic.Files, ResticOutput.Reason(result)) with
-            {
-                Unsealed = Damaged(restic.Files, "restic check failed"),
-            }
-            : throw restic.Failure("check the data", result);
+        return Damaged(restic.Files, ResticOutput.Reason(result)) with
+        {
+            Unsealed = Damaged(restic.Files, $"restic check failed{packs}"),
+        };
     }
 
     /// <summary>Checks the structure of the repositories that some applications of a point use.</summary>

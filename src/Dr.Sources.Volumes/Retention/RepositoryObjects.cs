@@ -132,7 +132,7 @@ internal sealed class RepositoryObjects : ISharedObjects
         return [.. references.Select(files.KeyOf)];
     }
 
-    /// <remarks>Only the password shows which snapshots need a pack, so a lost pack counts against every point that uses its repository.</remarks>
+    /// <remarks>Only the password shows which snapshots need a pack, so a lost pack or index counts against every point that uses its repository.</remarks>
     public async Task<SharedStatus> FindMissingAsync(
         IObjectReader store,
         StoreLayout layout,
@@ -175,12 +175,13 @@ internal sealed class RepositoryObjects : ISharedObjects
                 [.. losses.Keys.SelectMany(repository => listing[repository].InArchiveClass)],
                 cancellationToken
             ),
-            WithUnattributedLoss = used.Where(same => IsOfPack(losses[same.Key.Repository]))
+            WithUnattributedLoss = used.Where(same => MayHaveIntactBackups(same.Key.Repository))
                 .Select(same => same.Key.Application)
                 .ToHashSet(),
         };
 
-        static bool IsOfPack(string? loss) => loss?.StartsWith($"{ResticFile.Data}/", StringComparison.Ordinal) == true;
+        bool MayHaveIntactBackups(string repository) =>
+            losses[repository] is not null && listing[repository].Of(ResticFile.Data).Any();
     }
 
     private async Task<Digest> DigestOfConfigurationAsync(ResticListing listing, CancellationToken cancellationToken)

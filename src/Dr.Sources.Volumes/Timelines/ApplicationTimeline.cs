@@ -49,7 +49,7 @@ internal sealed record ApplicationTimeline(
             ? newest
             : null;
 
-    /// <summary>The backup that says which claims exist now; null if there is no point.</summary>
+    /// <summary>The backup that says which claims exist now; null without a point.</summary>
     public Backup? Present =>
         CaptureAfterPoints is { IsUsable: true } capture && Points[0].HasVolumes ? capture : Points.FirstOrDefault();
 
@@ -64,6 +64,15 @@ internal sealed record ApplicationTimeline(
     /// <summary>Whether a capture may need what its repository has lost, or what is damaged in the point before it.</summary>
     public bool MayBeDamaged(CaptureBackup capture) =>
         HasUnattributedLoss || (PointAt(capture.Time) is { } point && SharesDamage(point));
+
+    /// <summary>Its last backups in a replaced cluster, newest first: that point, and the newest capture if it is later.</summary>
+    public List<Backup> LastBackupsOf(ClusterLife cluster)
+    {
+        var point = LastPointOf(cluster);
+        var capture = Captures.FirstOrDefault(capture => !capture.HasFailed && capture.ClusterUid == cluster.Uid);
+        Backup?[] backups = [point is null || capture?.IsAfter(point) == true ? capture : null, point];
+        return [.. backups.OfType<Backup>()];
+    }
 
     /// <summary>The newest point of a replaced cluster that has volumes; null if none is left.</summary>
     public PointBackup? LastPointOf(ClusterLife cluster) =>

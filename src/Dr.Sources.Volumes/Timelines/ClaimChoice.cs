@@ -71,7 +71,7 @@ internal sealed class ClaimChoice
         Add(claims, _base, VolumesOf(_base));
         // An earlier backup may also have claims that were deleted before the base.
         claims.RemoveAll(claim => !IsCurrent(claim.Source) && !_base.Snapshots.Any(claim.IsFor));
-        return new(claims.ConvertAll(Judge))
+        return new(claims.ConvertAll(Evaluate))
         {
             OfEarlierLife = [.. _base.Snapshots.Where(snapshot => !claims.Exists(claim => claim.IsFor(snapshot)))],
             NewerUntil =
@@ -156,7 +156,7 @@ internal sealed class ClaimChoice
     private bool IsCurrent(Backup backup) =>
         backup == _base || (backup is CaptureBackup capture && capture.IsAfter(_base));
 
-    private ChosenClaim Judge(ChosenClaim claim)
+    private ChosenClaim Evaluate(ChosenClaim claim)
     {
         var fallback = IsCurrent(claim.Source) ? null : $"it is not proven in {_base.Id}: {WhyNotProven()}";
         var isDamaged =

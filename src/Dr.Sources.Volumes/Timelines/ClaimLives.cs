@@ -24,13 +24,13 @@ internal sealed class ClaimLives(ApplicationTimeline timeline)
         {
             return [];
         }
-        var living = present.Snapshots.Select(LifeOf).ToHashSet();
+        var current = present.Snapshots.Select(LifeOf).ToHashSet();
 
         var appearances =
             from backup in _backups
             where backup.CompletedAt <= present.CompletedAt
             from snapshot in backup.Snapshots
-            where !living.Contains(LifeOf(snapshot))
+            where !current.Contains(LifeOf(snapshot))
             group (Backup: backup, Snapshot: snapshot) by LifeOf(snapshot);
         return
         [
@@ -51,7 +51,11 @@ internal sealed class ClaimLives(ApplicationTimeline timeline)
     }
 
     private static IEnumerable<VolumeSnapshot> FilledClaimsOf(ApplicationTimeline timeline, ClusterLife cluster) =>
-        timeline.LastPointOf(cluster)?.Snapshots.Where(snapshot => snapshot.Files > 0 && !snapshot.IsUnbound()) ?? [];
+        timeline
+            .LastBackupsOf(cluster)
+            .Take(1)
+            .SelectMany(backup => backup.Snapshots)
+            .Where(snapshot => snapshot.Files > 0 && !snapshot.IsUnbound());
 
     private static string NameOf(VolumeSnapshot snapshot) => snapshot.Name;
 
@@ -91,7 +95,7 @@ internal sealed class ClaimLives(ApplicationTimeline timeline)
                 .Concat(present.Findings.Select(finding => finding.Subject))
                 .Contains(life.Name),
             Cluster = timeline.Replaced.FirstOrDefault(cluster =>
-                timeline.LastPointOf(cluster) is { } point && backups.Contains(point)
+                timeline.LastBackupsOf(cluster).Exists(backups.Contains)
             ),
         };
     }

@@ -53,5 +53,11 @@ internal sealed class PointBackup(string application, StoredPoint stored) : Back
 
     public bool IsProven => ProvenAt is not null;
 
+    public bool HasFailedVerification =>
+        Damage is not null
+        && PointStates
+            .OpenDamage([.. Entry.Proofs.Where(proof => proof.Level != ProofLevel.Proven)])
+            .Any(damage => damage.Application == application);
+
     public Proof? LastProof => Entry.Proofs.Where(proof => proof.Level == ProofLevel.Proven).MaxBy(proof => proof.At);
 }

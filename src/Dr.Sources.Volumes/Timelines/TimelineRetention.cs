@@ -28,6 +28,7 @@ internal sealed class TimelineRetention
                 .. _ended.SelectMany(LastStateOf),
                 .. Databases(),
                 .. BeforeLoss(),
+                .. FailedVerification(),
                 .. bases
                     .Select(start => new PointReference(start.Point.Id, "base of later backups of volumes"))
                     .Distinct(),
@@ -127,6 +128,13 @@ internal sealed class TimelineRetention
         {
             IsRoutine = database.Failure is null,
         };
+
+    // The proofs of a copy come from its primary store, so only this record shows that its own data is damaged.
+    private IEnumerable<PointReference> FailedVerification() =>
+        _timeline
+            .Points.Where(point => _timeline.Present?.HasApplication == true && point.HasFailedVerification)
+            .Take(1)
+            .Select(point => Routine(point, $"{Name} has failed its verification, until it passes again"));
 
     // Any backup from before the loss may be the last intact one. Later backups have noticed it, and a repair makes those whole.
     private IEnumerable<PointReference> BeforeLoss() =>
