@@ -75,7 +75,8 @@ public sealed class KnownDamageTests(SharedApiServer servers)
         await fixture.BackUpAsync();
         await fixture.RunAsync(0, "dr-service prove production");
         await fixture.RunAsync(0, "dr-service prune production");
-        await fixture.ShellWithDrAsync("dr-service copy production; dr-service prune production --store far; true");
+        await fixture.RunAsync(0, "dr-service copy production");
+        await fixture.RunAsync(0, "dr-service prune production --store far");
 
         await fixture.RunAsync(3, $"dr-restore status -n {fixture.Space} --store far");
     }

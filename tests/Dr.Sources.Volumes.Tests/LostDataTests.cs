@@ -72,7 +72,10 @@ public sealed class LostDataTests(SharedApiServer servers)
         Assert.Equal("suspect proven", await fixture.StatesAsync("--store far"));
         Assert.NotNull(primary.Json["copies"]![0]!["problem"]);
         Assert.Equal([$"volumes.damaged {fixture.Space}/*"], VolumeFixture.Codes(backup.Json));
-        await fixture.RestoreAsync(0, "data", "latest-proven --store far");
+        Assert.Equal(
+            [$"{fixture.Space}/data older"],
+            VolumeFixture.Rows(await fixture.RestoreAsync(3, "data", "latest-proven --store far"))
+        );
     }
 
     [Fact, Slow]
