@@ -35,7 +35,9 @@ public sealed class LogHistoryTests(SharedApiServer servers) : LogSite(servers)
         DELETE FROM small;
         TRUNCATE emptied;
         INSERT INTO "odd name" VALUES (8); DROP TABLE "odd name";
+        SELECT pg_sleep(0.05);
         DROP DATABASE shop;
+        SELECT pg_sleep(0.05);
         BEGIN; SAVEPOINT inside; ALTER TABLE batches DROP "E-mail"; COMMIT;
         SELECT pg_sleep(0.02);
         SELECT 'DELETE FROM batches WHERE id <= ' || generate_series(10, 300, 10) \gexec
