@@ -98,13 +98,19 @@ internal sealed class ApplicationRow(ApplicationTimeline timeline, OverviewQuery
         var option = last is CaptureBackup capture
             ? $"--at {RestoreMoment.Text(capture.Time)}"
             : $"--from {((PointBackup)last).Id}";
-        var names = string.Join(", ", claims.Select(claim => ClaimName.Of(claim.Name).Name));
+        var claim = claims[0].Name;
+        // Only a point has the object of a claim, which `restore` needs.
+        var step =
+            timeline.LastPointOf(cluster)?.Snapshots.Any(snapshot => snapshot.Name == claim) == true
+                ? $"`dr-restore restore pvc/{claim} {option} --overwrite` for each claim, and take a backup"
+                : $"`dr-restore get latest volumes:{claim} {option} > FILE.tar` for each claim, and unpack that in its volume";
+        var names = string.Join(", ", claims.Select(snapshot => ClaimName.Of(snapshot.Name).Name));
         return new(
             Severity.Warning,
             Codes.Volumes.NotRestored,
             $"{ClaimName.AllOf(timeline.Name)}",
             $"the cluster was replaced, and the files that {timeline.Name} had in the old one at {HumanText.Time(last.Moment)} have not been restored: {names}",
-            $"if they are to replace its present files, run `dr-restore restore pvc/{claims[0].Name} {option} --overwrite` for each claim, and take a backup. If no data of that cluster is needed any more, run `dr-service release {timeline.Points[0].Point.Cluster} {cluster.LastPoint} --replaced-cluster`"
+            $"if they are to replace its present files, run {step}. If no data of that cluster is needed any more, run `dr-service release {timeline.Points[0].Point.Cluster} {cluster.LastPoint} --replaced-cluster`"
         );
     }
 
