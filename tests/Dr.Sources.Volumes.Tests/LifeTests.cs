@@ -130,8 +130,8 @@ public sealed class LifeTests(SharedApiServer servers)
 
         await fixture.RunAsync(0, $"dr-service release production {lost}");
         await fixture.RunAsync(2, $"dr-service release production {lost}");
-        await StatusAsync(fixture, 3);
-        await fixture.RunAsync(0, $"dr-service release production {lost} --replaced-cluster");
+        var status = await fixture.RunAsync(3, "dr-restore status");
+        await fixture.RunAsync(0, status.Out.Split("kept until it")[1].Split('`')[1].ReplaceLineEndings(" "));
         await fixture.RunAsync(0, "dr-service prune production");
         var released = await StatusAsync(fixture, 0);
         await fixture.BackUpAsync();
