@@ -231,7 +231,11 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
             new RehearsalPreflightAction(hosts, source),
             .. opened.SelectMany(pair => pair.Part.Actions(plan, pair.Source)),
         ];
-        var entries = await new RunExecution(plan, folder, setup).ExecuteAsync(actions, cancellationToken);
+        var entries = await RollbackRecorder.RunAsync(
+            plan,
+            setup,
+            recorded => new RunExecution(plan, folder, recorded).ExecuteAsync(actions, cancellationToken)
+        );
         var report = parts.Aggregate(
             RestoreReports.Of(plan, entries),
             (seen, part) => part.Observe(seen, plan, entries)

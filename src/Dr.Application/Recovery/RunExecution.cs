@@ -21,6 +21,11 @@ internal sealed class RunExecution(RestorePlan plan, RunFolder folder, RestoreSe
             var run = new RestoreRun(actions, setup.Clock, copies) { ReleaseHostsAsync = () => ReleaseAsync(copies) };
             var entries = await run.ExecuteAsync(plan, folder, copies.Token);
             await copies.RemoveAsync(cancellationToken);
+            if (Directory.Exists(StepContext.CacheIn(folder.Path)))
+            {
+                Directory.Delete(StepContext.CacheIn(folder.Path), recursive: true);
+            }
+
             return entries;
         }
         catch (DrException exception) when (copies.TakenOver)

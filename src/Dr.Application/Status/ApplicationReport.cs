@@ -6,6 +6,7 @@ using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Sandboxes;
 using Dr.Modules.Sources;
+using Dr.Protection;
 
 namespace Dr.Application.Status;
 
@@ -18,6 +19,17 @@ public sealed record ApplicationReport(
 )
 {
     public IReadOnlyList<Example> Commands { get; private init; } = [];
+
+    /// <summary>Its backups, except those that one of its rollbacks has taken for the undo.</summary>
+    public List<ApplicationBackup> BackupsToShow() =>
+        [
+            .. Timeline.Backups.Where(backup =>
+                !backup.PrecedesRollback
+                || !Application.Rollbacks.Any(rollback =>
+                    rollback.StartedAt <= backup.Time && backup.Time <= rollback.ActiveAt
+                )
+            ),
+        ];
 
     /// <param name="given">The options that select the store, each with a space before it; null for the primary store of that file.</param>
     public ApplicationReport WithCommands(DrConfiguration configuration, string? given = null)

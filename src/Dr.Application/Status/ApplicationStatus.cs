@@ -32,6 +32,9 @@ public sealed record ApplicationStatus(
     /// <summary>From the start of a rebuild until it has its data; null if that was not measured.</summary>
     public double? RestoreSeconds { get; private init; }
 
+    /// <summary>Those that were run on this machine, newest first.</summary>
+    public IReadOnlyList<RollbackRecord> Rollbacks { get; private init; } = [];
+
     /// <param name="findings">All of the cluster.</param>
     /// <returns>Worst first.</returns>
     public static IReadOnlyList<ApplicationStatus> Of(
@@ -76,6 +79,7 @@ public sealed record ApplicationStatus(
                 // Null sorts first.
                 ProvenAt = proofs.Order().First(),
                 RestoreSeconds = seen.Prediction?.SecondsOf(stored.Name),
+                Rollbacks = [.. seen.Rollbacks.Where(rollback => rollback.Application == stored.Name)],
             };
             var (state, problem) = status.Evaluate(now, seen.Objective.RecoveryPoint, stored.ProvenAt);
             return status with { State = state, Problem = problem };
@@ -129,6 +133,10 @@ public sealed record ApplicationStatus(
             _ when Findings.Any(finding => finding.Code == Codes.Volumes.NotRestored) => (
                 ProtectionState.Attention,
                 "the data of its replaced cluster is not restored"
+            ),
+            _ when Findings.Any(finding => finding.Code == Codes.Run.Interrupted) => (
+                ProtectionState.Attention,
+                "its rollback has not finished"
             ),
             _ when Databases.Any(database => database.NotChecked is not null) => (
                 ProtectionState.Attention,

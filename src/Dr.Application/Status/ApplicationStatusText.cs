@@ -90,6 +90,11 @@ internal static class ApplicationStatusText
         );
         Section("Databases", ListedDatabase.Of(databases).SelectMany(database => database.ToLines(now)), MaxRows);
         Section(
+            "Rollbacks",
+            application.Rollbacks.Select(rollback => (HumanText.Time(rollback.StartedAt), rollback.Describe())),
+            MaxKept
+        );
+        Section(
             "Any moment, with --at",
             timeline
                 .Windows.OrderByDescending(window => window.Until)
@@ -98,7 +103,7 @@ internal static class ApplicationStatusText
         );
         Section(
             "Backups",
-            timeline.Backups.Select(backup => (ApplicationCommands.OptionOf(backup), Describe(backup, now))),
+            report.BackupsToShow().Select(backup => (ApplicationCommands.OptionOf(backup), Describe(backup, now))),
             MaxBackups
         );
 

@@ -46,6 +46,8 @@ public sealed class ProtectionReader(
             };
             seen = WithApplications(seen, await TimelinesIn(catalog).ReadOverviewAsync(query, cancellationToken));
         }
+        var rollbacks = RollbackRecords.In(configuration.State).List(cluster.Name);
+        seen = seen.With([.. RollbackRecord.Warnings(rollbacks, seen.At)]) with { Rollbacks = rollbacks };
         return new(seen, changes.Runs, drills.Drills, changes.Logs);
     }
 

@@ -33,7 +33,9 @@ public sealed record Finding(Severity Severity, string Code, string Subject, str
 
     // Other sources have subjects that only look like a claim.
     private ClaimName? Claim =>
-        Code.Split('.')[0] is "volumes" or "continuous" or "proof" or "protection" ? ClaimName.Find(Subject) : null;
+        Code.Split('.')[0] is "volumes" or "continuous" or "proof" or "protection" or "run"
+            ? ClaimName.Find(Subject)
+            : null;
 
     public static Finding Of(Severity severity, string code, string subject, DrException error) =>
         new(severity, code, subject, error.Message, error.Hint);

@@ -84,6 +84,9 @@ public sealed record ClusterProtection
     /// <summary>Of the applications.</summary>
     public IReadOnlyList<ExtraData> Extra { get; init; } = [];
 
+    /// <summary>Those that were run on this machine, newest first.</summary>
+    public IReadOnlyList<RollbackRecord> Rollbacks { get; init; } = [];
+
     /// <summary>The highest severity; null if there are no findings.</summary>
     public Severity? Worst => Findings.Count > 0 ? Findings[0].Severity : null;
 

@@ -50,4 +50,8 @@ public sealed record ApplicationBackup(
     /// <summary>The problem is only that the objects of that moment are not stored. Its files can be restored.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasOnlyFiles { get; init; }
+
+    /// <summary>It has the files that a rollback or a restore was about to replace.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool PrecedesRollback { get; init; }
 }

@@ -2,6 +2,7 @@ using Dr.Errors;
 using Dr.History.Browsing;
 using Dr.Modules.Browsing;
 using Dr.Modules.Topology;
+using Dr.Protection;
 
 namespace Dr.History.Changes;
 
@@ -15,6 +16,9 @@ public sealed class HistoryListing(StoredHistory history)
 
     /// <summary>Whether Leases, Events, changes of a status, those of controllers and recurring transactions are listed too.</summary>
     public bool WithRoutine { get; init; }
+
+    /// <summary>The changes of each are one entry.</summary>
+    public IReadOnlyList<RollbackRecord> Rollbacks { get; init; } = [];
 
     /// <summary>Null for no patches.</summary>
     public ObjectPatches? Patches { get; init; }
@@ -97,7 +101,7 @@ public sealed class HistoryListing(StoredHistory history)
 
         var listed = WithRoutine ? changes : [.. ControllerChanges.Except(changes)];
         listed = Patches is null ? listed : await Patches.AddAsync(listed, cancellationToken);
-        return new HistoryReport(since, until, Group(listed), changes.Count - listed.Count)
+        return new HistoryReport(since, until, Group(listed, Rollbacks), changes.Count - listed.Count)
         {
             UnknownBefore = until
                 .Keys.Where(part => history.StartOf(part) > since)
@@ -106,14 +110,17 @@ public sealed class HistoryListing(StoredHistory history)
     }
 
     /// <summary>Pure.</summary>
-    internal static List<HistoryEntry> Group(IEnumerable<HistoryChange> changes)
+    internal static List<HistoryEntry> Group(
+        IEnumerable<HistoryChange> changes,
+        params IReadOnlyList<RollbackRecord> rollbacks
+    )
     {
         var entries = new List<HistoryEntry>();
         var open = new Dictionary<(string, string?, ChangeType, bool), List<HistoryChange>>();
         var previous = new Dictionary<string, DateTimeOffset?>();
         var ordered = changes.OrderBy(change => change.Time).ToList();
-        var commands = CommandsOf(ordered);
-        var started = new Dictionary<HelmOperation, List<HistoryChange>>(ReferenceEqualityComparer.Instance);
+        var commands = CommandsOf(ordered, rollbacks);
+        var started = new Dictionary<object, List<HistoryChange>>(ReferenceEqualityComparer.Instance);
         foreach (var change in ordered)
         {
             var key = (
@@ -138,25 +145,49 @@ public sealed class HistoryListing(StoredHistory history)
 
         return entries;
 
-        List<HistoryChange> Start(HistoryChange first, HelmOperation? command)
+        List<HistoryChange> Start(HistoryChange first, object? command)
         {
             List<HistoryChange> burst = [];
             var before = first.Interval.Before(first, previous.GetValueOrDefault(first.Interval.Part));
-            entries.Add(new(first.Time, before, burst) { Helm = command });
+            entries.Add(
+                new(first.Time, before, burst) { Helm = command as HelmOperation, Rollback = command as RollbackRecord }
+            );
             return burst;
         }
     }
 
-    private static Dictionary<HistoryChange, HelmOperation> CommandsOf(List<HistoryChange> changes)
+    /// <returns>A <see cref="RollbackRecord"/> or a <see cref="HelmOperation"/> for each change that one of them has made.</returns>
+    private static Dictionary<HistoryChange, object> CommandsOf(
+        List<HistoryChange> changes,
+        IReadOnlyList<RollbackRecord> rollbacks
+    )
     {
-        var commands = new Dictionary<HistoryChange, HelmOperation>(ReferenceEqualityComparer.Instance);
-        foreach (var (operation, own) in ReleaseHistory.Find(changes))
+        var commands = new Dictionary<HistoryChange, object>(ReferenceEqualityComparer.Instance);
+        foreach (var change in changes)
+        {
+            // The newest comes first, and the stop of an undo may follow a rollback at once.
+            if (rollbacks.FirstOrDefault(rollback => IsMadeBy(change, rollback)) is { } rollback)
+            {
+                commands[change] = rollback;
+            }
+        }
+
+        foreach (
+            var (operation, own) in ReleaseHistory.Find(changes.Where(change => !commands.ContainsKey(change)).ToList())
+        )
         {
             own.ForEach(change => commands.TryAdd(change, operation));
         }
 
         return commands;
     }
+
+    // A deletion and an encrypted object do not show their author. A change gets its time when it arrives.
+    private static bool IsMadeBy(HistoryChange change, RollbackRecord rollback) =>
+        change is { Part: RestoreParts.Objects, IsCompared: false }
+        && (change.Origin.IsRestored || change.Origin.IsEncrypted || change.Change == ChangeType.Deleted)
+        && (change.Namespace == rollback.Application || change.Origin.Release?.Split('/')[0] == rollback.Application)
+        && rollback.Changes.Any(period => period.From <= change.Time && change.Time <= period.Until + s_pause);
 
     // The deletion of a namespace starts an entry, so that the moment just before it is listed.
     private static bool Continues(List<HistoryChange> burst, HistoryChange change) =>

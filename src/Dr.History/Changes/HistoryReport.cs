@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Browsing;
+using Dr.Protection;
 using Dr.Sources.Volumes.Format;
 
 namespace Dr.History.Changes;
@@ -25,11 +26,13 @@ public sealed record HistoryReport(
         new Dictionary<string, DateTimeOffset>();
 }
 
-/// <summary>The changes of one Helm command, or changes of one kind that follow each other closely.</summary>
+/// <summary>The changes of one Helm command or one rollback, or changes of one kind that follow each other closely.</summary>
 /// <param name="Before">The option of <c>restore</c> that gives the state just before them, with its value.</param>
 public sealed record HistoryEntry(DateTimeOffset Time, string Before, IReadOnlyList<HistoryChange> Changes)
 {
     public HelmOperation? Helm { get; init; }
+
+    public RollbackRecord? Rollback { get; init; }
 }
 
 /// <summary>One change of one item.</summary>

@@ -4,6 +4,7 @@ using Dr.Errors;
 using Dr.History.Changes;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Protection;
 using Dr.Restore.Views;
 using Dr.Segments;
 
@@ -88,6 +89,7 @@ internal sealed class HistoryCommand : DrCommand
             new HistoryListing(history)
             {
                 WithRoutine = invocation.Value(_all),
+                Rollbacks = RollbackRecords.In(invocation.ReadConfiguration().State).List(points.Layout.Cluster),
                 Patches = invocation.Value(_patch)
                     ? new ObjectPatches(Points.SandboxOf(invocation, invocation.Value(_cluster)), progress)
                     : null,

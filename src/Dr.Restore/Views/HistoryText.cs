@@ -59,6 +59,11 @@ internal static class HistoryText
 
     private static string Describe(HistoryEntry entry)
     {
+        if (entry.Rollback is { } rollback)
+        {
+            return rollback.Describe();
+        }
+
         if (entry.Helm is not { } helm)
         {
             return Describe(entry.Changes);

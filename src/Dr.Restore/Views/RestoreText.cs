@@ -1,4 +1,5 @@
 using Dr.Application.Configuration;
+using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
@@ -42,7 +43,8 @@ internal static class RestoreText
                 .SelectMany(section => section.Lines),
             ("outcome", report.Headline),
         ]);
-        console.Findings([.. report.Findings.Except(report.Problems)]);
+        var deployers = report.Findings.Where(finding => finding.Code == Codes.Objects.Deployer).ToList();
+        console.Findings([.. report.Findings.Except(report.Problems).Except(deployers)]);
         if (report.MustBeRestarted.Count > 0)
         {
             console.Heading("Restart these: they hold revisions of the old cluster");
@@ -56,6 +58,12 @@ internal static class RestoreText
         {
             console.Heading($"Lost, not checked or left to do (exit code {(int)code})");
             WriteRemaining(console, report);
+        }
+
+        if (deployers.Count > 0)
+        {
+            console.Heading("Before you resume what deploys the application");
+            console.FindingLines(deployers);
         }
 
         if (report.Undo is { } command)

@@ -21,7 +21,7 @@ internal static class ApplicationPage
         // The timeline may have a backup that the last poll has not seen.
         if (
             health == Health.Protected
-            && timeline.Backups is [{ Point: null, HasOnlyFiles: false, Problem: { } problem }, ..]
+            && report.BackupsToShow() is [{ Point: null, HasOnlyFiles: false, Problem: { } problem }, ..]
         )
         {
             health = Health.Attention;
@@ -40,6 +40,7 @@ internal static class ApplicationPage
             </dl>
             {FindingList.Of(application.Findings)}
             <section><h2>Restorable moments</h2>{TimelineChart.Of(timeline, now)}{Backups(report, all)}</section>
+            {Rollbacks(application.Rollbacks, all)}
             <section><h2>Commands</h2><dl class="commands">{report.Commands.Select(Command)}</dl></section>
             <section><h2>Claims</h2>
             <div class="wide" tabindex="0" role="region" aria-label="Claims"><table>
@@ -55,7 +56,7 @@ internal static class ApplicationPage
 
     private static Html Backups(ApplicationReport report, bool all)
     {
-        var backups = report.Timeline.Backups;
+        var backups = report.BackupsToShow();
         if (backups.Count == 0)
         {
             return $"<p>No backup is known.</p>";
@@ -74,6 +75,24 @@ internal static class ApplicationPage
             )}
             """;
     }
+
+    private static Html Rollbacks(IReadOnlyList<RollbackRecord> rollbacks, bool all) =>
+        rollbacks.Count == 0
+            ? Html.None
+            : $"""
+                <section><h2>Rollbacks</h2>
+                <div class="wide" tabindex="0" role="region" aria-label="Rollbacks"><table>
+                <thead><tr><th scope="col">Started (UTC)</th><th scope="col">Run</th><th scope="col">Command to undo it</th></tr></thead>
+                <tbody>{rollbacks.Take(all ? rollbacks.Count : Few).Select(Row)}</tbody></table></div></section>
+                """;
+
+    private static Html Row(RollbackRecord rollback) =>
+        $"""
+            <tr><th scope="row">{PageLabels.Exactly(
+                rollback.StartedAt
+            )}</th><td>The {rollback.Name} {rollback.DescribeState()}.</td>
+            <td>{(rollback.CanBeUndone ? $"<code>{rollback.Undo}</code>" : Html.None)}</td></tr>
+            """;
 
     private static Html Row(ApplicationBackup backup, DateTimeOffset now) =>
         $"""

@@ -3,6 +3,8 @@ using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Manifests;
+using Dr.Protection;
+using Dr.Recovery;
 using Dr.Service.Alerts;
 using Dr.Service.Alerts.Channels;
 using Dr.Service.Tests.Telemetry;
@@ -39,6 +41,40 @@ public sealed class ApplicationPageTests
         );
         Assert.Contains($"dr-restore rollback namespace/team-7 --from {point.Id}", page, StringComparison.Ordinal);
         Assert.Contains("team-7/data:/&lt;pg&gt;", page, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_killed_rollback_is_a_warning_and_one_row_with_its_undo()
+    {
+        await using var fixture = new PageFixture();
+        var point = await AddPointAsync(fixture.Programs.Points);
+        var run = RunId.Parse("run-20261122T031000Z-7f3a9c");
+        var now = fixture.Programs.Points.Clock.GetUtcNow();
+        var records = RollbackRecords.In(fixture.Programs.PathOf("state"));
+        Directory.CreateDirectory(fixture.Programs.PathOf($"state/runs/{run}"));
+        var running = records.TryLock(run)!;
+        records.Write(
+            new(run, point.Cluster, "team-7", "namespace/team-7", $"dr-restore rollback namespace/team-7 --from {run}")
+            {
+                StartedAt = now,
+                ActiveAt = now,
+                To = $"{point.Id}",
+                Resume = $"dr-restore resume {run}",
+                Changes = [new(now, now)],
+            }
+        );
+
+        var before = await fixture.Programs.RunAsync(ServiceProgram.RunAsync, "status", "--json");
+        running.Dispose();
+        var after = await fixture.Programs.RunAsync(ServiceProgram.RunAsync, "status", "--json");
+        await fixture.StartAsync();
+
+        Assert.DoesNotContain(Codes.Run.Interrupted, before.Out, StringComparison.Ordinal);
+        Assert.Contains(Codes.Run.Interrupted, after.Out, StringComparison.Ordinal);
+        Assert.Matches(
+            $@"<td>The rollback {run} of namespace/team-7 to {point.Id} was killed .*</td>\s*<td><code>dr-restore rollback \S+ --from {run}<",
+            await fixture.ReadAsync("/clusters/production/applications/team-7")
+        );
     }
 
     [Fact]

@@ -25,6 +25,11 @@ public sealed record StepContext(
     public StepOutcome? Before =>
         Earlier.LastOrDefault(entry => entry.Step == Step.Id && entry.Kind == RunEventKind.Ended)?.Outcome;
 
+    /// <summary>A folder for what can be read from the store again. It is removed when the run has finished.</summary>
+    public string Cache => CacheIn(Folder);
+
+    public static string CacheIn(string folder) => Path.Combine(folder, "cache");
+
     /// <summary>Whether an earlier process started that action, on any host.</summary>
     public bool HadStarted(string action) =>
         Earlier.Any(entry => entry.Step.StartsWith(action, StringComparison.Ordinal));
