@@ -17,63 +17,13 @@ public sealed class Reconcilers
     {
         (string Name, string Suspend)?[] found =
         [
-            .. DeployersOf(content).Select(deployer => (deployer.Title, deployer.Suspend)),
+            .. Deployer.Of(content).Select(deployer => (deployer.Title, deployer.Suspend)),
             Operator(name, content, owners),
         ];
         foreach (var (reconciler, suspend) in found.OfType<(string, string)>())
         {
             _found[reconciler] = new(reconciler, (_found.GetValueOrDefault(reconciler)?.Objects ?? 0) + 1, suspend);
         }
-    }
-
-    internal static IEnumerable<Deployer> DeployersOf(JsonObject content) =>
-        new[]
-        {
-            ArgoCd(content),
-            Flux(content, "kustomize", "Kustomization"),
-            Flux(content, "helm", "HelmRelease"),
-        }.OfType<Deployer>();
-
-    // Helm charts also set app.kubernetes.io/instance, so that label alone does not identify Argo CD.
-    private static Deployer? ArgoCd(JsonObject content)
-    {
-        var application =
-            content.Annotation("argocd.argoproj.io/tracking-id")?.Split(':')[0]
-            ?? content.Label("argocd.argoproj.io/instance")
-            ?? (
-                ManagersOf(content).Any(manager => manager is "argocd-controller" or "argocd-application-controller")
-                    ? content.Label("app.kubernetes.io/instance") ?? "NAME"
-                    : null
-            );
-        // An application outside Argo CD's own namespace is recorded as NAMESPACE_NAME.
-        return application?.Replace('_', '/') is { } name
-            ? new(
-                "argoproj.io",
-                "Application",
-                name.Split('/') is [var space, _] ? space : null,
-                name.Split('/')[^1],
-                $"the Argo CD application {name}",
-                $"run `argocd app set {name} --sync-policy none`"
-            )
-            : null;
-    }
-
-    private static Deployer? Flux(JsonObject content, string controller, string kind)
-    {
-        var prefix = $"{controller}.toolkit.fluxcd.io";
-        var name = content.Label($"{prefix}/name");
-        var space = content.Label($"{prefix}/namespace") ?? "NAMESPACE";
-        name ??= ManagersOf(content).Contains($"{controller}-controller") ? "NAME" : null;
-        return name is null
-            ? null
-            : new(
-                prefix,
-                kind,
-                space,
-                name,
-                $"the Flux {kind} {space}/{name}",
-                $"run `flux suspend {kind.ToLowerInvariant()} {name} -n {space}`"
-            );
     }
 
     // A running operator may act on a new custom resource before its status is written, or recreate the objects that it owns.
@@ -91,19 +41,4 @@ public sealed class Reconcilers
             ? null
             : ($"the operator of {kind}", "if it runs, scale it to 0 until the restore has ended");
     }
-
-    private static IEnumerable<string?> ManagersOf(JsonObject content) =>
-        content.ListAt("metadata", "managedFields").Select(entry => entry.TextAt("manager"));
 }
-
-/// <summary>The object by which Argo CD or Flux deploys others.</summary>
-/// <param name="Namespace">Null if it is not known.</param>
-/// <param name="Suspend">How to stop it.</param>
-internal sealed record Deployer(
-    string Group,
-    string Kind,
-    string? Namespace,
-    string Name,
-    string Title,
-    string Suspend
-);

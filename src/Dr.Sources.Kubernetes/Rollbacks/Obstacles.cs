@@ -15,6 +15,15 @@ internal sealed class Obstacles(Rollback request)
 
     public void Add(string why, string hint) => _all.Add(new(why, hint));
 
+    /// <summary>For a controller whose state the cluster does not show.</summary>
+    public void AddUnlessSuspended(string why, string suspend)
+    {
+        if (!request.AreControllersSuspended)
+        {
+            Add(why, $"{suspend}, and confirm that with --suspended");
+        }
+    }
+
     /// <exception cref="DrException">There is one.</exception>
     public void ThrowIfAny()
     {

@@ -5,7 +5,6 @@ using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
-using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Recovery;
 using Dr.Sources.Kubernetes.Trees;
@@ -15,10 +14,7 @@ namespace Dr.Sources.Kubernetes.Rollbacks;
 /// <summary>What the plan of a rollback says about its objects. Pure.</summary>
 internal static class RollbackDecisions
 {
-    public static IEnumerable<Decision> Of(ApplicationStates states, RollbackChanges changes)
-    {
-        var deployers = states.Live.Values.SelectMany(item => Reconcilers.DeployersOf(item.Content)).Distinct();
-        return
+    public static IEnumerable<Decision> Of(ApplicationStates states, RollbackChanges changes) =>
         [
             .. Listing("to STOP", "workload", changes.Stopped),
             .. Listing("to delete and create again", "object", changes.Recreated),
@@ -30,13 +26,7 @@ internal static class RollbackDecisions
                 $"Helm, if it still runs for {record.Release}",
                 $"the release is {record.Status}, and Helm would change it during the rollback"
             ),
-            .. deployers.Select(deployer => new Decision(
-                "to keep suspended",
-                deployer.Title,
-                "it would deploy the present state again; correct its source first"
-            )),
         ];
-    }
 
     /// <summary>A notice, so that the report has it too.</summary>
     public static IEnumerable<Finding> LostScratch(ApplicationStates states)

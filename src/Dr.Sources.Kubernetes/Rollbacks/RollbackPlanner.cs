@@ -31,7 +31,8 @@ internal sealed class RollbackPlanner(ApiClient client, RestoreSource source, Re
 
         var states = await ApplicationStates.ReadAsync(client, types, plan.Inventory, source, cancellationToken);
         RequireStored(request, states);
-        var changes = await new RollbackSurvey(client, types, states, plan).RunAsync(source, cancellationToken);
+        var trial = new RollbackSurvey(client, types, states, plan);
+        var changes = await trial.RunAsync(source, cancellationToken);
         var neighbours = new NewerNeighbours(request, states);
         changes = changes with { Doubts = [.. changes.Doubts, .. neighbours.Rows] };
         var inventory = plan.Inventory.RequiredObjects with
@@ -59,6 +60,7 @@ internal sealed class RollbackPlanner(ApiClient client, RestoreSource source, Re
                 .. plan.Notices.Where(notice => !IsOfRestore(notice) && !selection.Untouched.Contains(notice.Subject)),
                 .. neighbours.Notices,
                 .. RollbackDecisions.LostScratch(states),
+                .. trial.Deployers,
             ],
         };
     }

@@ -49,6 +49,15 @@ public static class RollbackRuns
             );
         }
 
+        if (!request.WithFiles && IsHalfExchanged(folder, plan))
+        {
+            throw Obstacles.Refusal(
+                request,
+                $"{run} has not finished replacing the files, so the application would start without them",
+                $"remove --no-files, or run `dr-restore resume {run}`"
+            );
+        }
+
         return HasReached(runs, run, RollbackSteps.Stop)
             ? (plan, SavedObjects.FileIn(folder.Path))
             : throw new DrException(
@@ -60,6 +69,14 @@ public static class RollbackRuns
 
     /// <summary>What the application ran before a rollback.</summary>
     public static IReadOnlyList<ImageRun> ImagesBefore(RestorePlan plan) => RollbackChanges.Of(plan).Running;
+
+    private static bool IsHalfExchanged(RunFolder folder, RestorePlan plan)
+    {
+        using var journal = folder.OpenJournal(plan.Run);
+        return plan.Claims?.Any(claim => claim.HasFiles) == true
+            && StoredClaims.HasExchangeBegun(plan, journal.Earlier)
+            && !journal.Earlier.Any(entry => entry.Step == ObjectsSteps.Load);
+    }
 
     private static bool HasReached(string runs, RunId run, string step)
     {

@@ -1,4 +1,6 @@
+using System.Text.Json.Nodes;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.LiveCluster.Workloads;
 using Dr.Modules.Restores;
@@ -17,6 +19,9 @@ internal sealed class RollbackSurvey(ApiClient client, TypeMatch types, Applicat
     private readonly Rollback _request = plan.Inventory.Rollback!;
     private readonly Obstacles _obstacles = new(plan.Inventory.Rollback!);
 
+    /// <summary>After <see cref="RunAsync"/>: a notice for each deployer, with what to revert before it is resumed.</summary>
+    public IReadOnlyList<Finding> Deployers { get; private set; } = [];
+
     /// <exception cref="DrException">It could not finish.</exception>
     public async Task<RollbackChanges> RunAsync(RestoreSource source, CancellationToken cancellationToken)
     {
@@ -28,6 +33,7 @@ internal sealed class RollbackSurvey(ApiClient client, TypeMatch types, Applicat
             .Select(item => Workload.NameOf(item.Name))
             .ToList();
         var pods = await ApplicationPods.ReadAsync(client, _request, owners, cancellationToken);
+        var deployers = await new DeployerCheck(client, types, _obstacles).RunAsync(states, cancellationToken);
         await CheckAsync(pods, cancellationToken);
 
         var trial = new WriteTrial(client, types, states, _obstacles);
@@ -55,11 +61,27 @@ internal sealed class RollbackSurvey(ApiClient client, TypeMatch types, Applicat
             Running = running,
             RunningAgain = running.FindAll(run => images.Contains(run.Image)),
             Left = [.. trial.Left, .. kept],
-            Doubts = [.. PendingReleases(), .. OperatorPods(pods), .. AggregatedApis(source)],
+            Doubts = [.. PendingReleases(), .. OperatorPods(pods), .. Hibernated(), .. AggregatedApis(source)],
         };
         await trial.TryStopsAsync(changes, plan.Run, cancellationToken);
         _obstacles.ThrowIfAny();
+        Deployers = await NoticesOfAsync(
+            new(states, deployers, [.. trial.Changed, .. removed.Select(item => item.Key)]),
+            cancellationToken
+        );
         return changes;
+    }
+
+    // A listed object has only the names of its managers.
+    private async Task<List<Finding>> NoticesOfAsync(DeployerNotices notices, CancellationToken cancellationToken)
+    {
+        var served = new Dictionary<string, JsonObject?>();
+        foreach (var workload in notices.Unknown)
+        {
+            served[workload.Key] = await client.FindAsync(workload.Name, cancellationToken);
+        }
+
+        return [.. notices.List(isUndo: _request.Undoes is not null, served)];
     }
 
     private static RestoreItem Doubt(string name, string reason) =>
@@ -73,6 +95,14 @@ internal sealed class RollbackSurvey(ApiClient client, TypeMatch types, Applicat
             .Select(owner =>
                 Doubt($"pods of {owner.Kind} {owner.Name}", "they start only when their operator runs again")
             );
+
+    // The undo of a rollback returns to such a state.
+    private IEnumerable<RestoreItem> Hibernated() =>
+        from cluster in states.Wanted.Values.Where(Hibernation.IsOn)
+        select Doubt(
+            $"pods of Cluster {cluster.Name.Name}",
+            $"it is hibernated in this state; run {Hibernation.Command(cluster.Name.Namespace, cluster.Name.Name, "off")}"
+        );
 
     private IEnumerable<RestoreItem> AggregatedApis(RestoreSource source)
     {
@@ -121,7 +151,7 @@ internal sealed class RollbackSurvey(ApiClient client, TypeMatch types, Applicat
             StopAction.RefuseOtherRun(plan, item.Name, item.Content);
         }
 
-        await new ControllerCheck(client, types, _request, _obstacles).RunAsync(states, pods, cancellationToken);
+        new ControllerCheck(_request, _obstacles).Run(states, pods);
         await OwnWebhooks.CheckAsync(client, types, states, _obstacles, cancellationToken);
         await CheckNodesAsync(pods, cancellationToken);
         if (_request.WithFiles)

@@ -27,6 +27,9 @@ internal sealed class WriteTrial(ApiClient client, TypeMatch types, ApplicationS
         ),
     ];
 
+    /// <summary>The keys of the objects that are written.</summary>
+    public IEnumerable<string> Changed => _changed.Select(item => item.Key);
+
     /// <inheritdoc cref="RollbackChanges.Recreated"/>
     public List<ServedObject> Recreated { get; } = [];
 
@@ -115,7 +118,7 @@ internal sealed class WriteTrial(ApiClient client, TypeMatch types, ApplicationS
 
     private async Task ReplaceAsync(ServedObject wanted, ServedObject live, CancellationToken cancellationToken)
     {
-        if (ControllerCheck.IsDeployer(live.Name.Type))
+        if (Deployer.IsType(live.Name.Type))
         {
             Left.Add(
                 RestoreItem.Kept(
