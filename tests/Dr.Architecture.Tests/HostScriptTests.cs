@@ -18,7 +18,7 @@ public sealed partial class HostScriptTests
 
     // why: every distribution with systemd has them, as awk, coreutils, diffutils, findutils, grep, sed, tar, util-linux, and with its C library
     private const string OfEveryHost =
-        "awk base64 cat chmod chown chroot cmp cp cut date dd df dirname du env find findmnt flock getconf getent grep head id install ionice journalctl ln ls mkdir mkfifo mount mountpoint mv od readlink renice rm rmdir sed seq setsid sha256sum sleep sort stat sync systemctl systemd-escape tail tar timeout touch tr true uname uniq wc xargs";
+        "awk base64 cat chmod chown chroot cmp cp cut date dd df dirname du env find findmnt flock getconf getent grep head id install ionice journalctl ln ls mkdir mkfifo mount mountpoint mv od readlink renice rm rmdir sed seq setsid sha256sum sleep sort stat sync systemctl systemd-escape tail tar timeout touch tr true truncate uname uniq wc xargs";
 
     /// <summary>
     /// Programs that a host may lack, and their callers. Each entry needs a fallback, or a report that the program is missing.

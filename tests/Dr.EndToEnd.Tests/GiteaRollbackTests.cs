@@ -115,14 +115,14 @@ public sealed class GiteaRollbackTests : IAsyncDisposable
         Assert.NotEmpty(running);
         Assert.Superset(running, DigestsIn(plan["inventory"]!["objects"]!["resolved"]!["images"]));
         var steps = plan["steps"]!.AsArray().Select(step => $"{step!["id"]}").ToHashSet();
-        await KillAtOneOfAsync($"{rollback} --yes", steps);
+        await _site.KillAtOneOfAsync($"{rollback} --yes", steps);
         // Gitea still serves, and the plan does not know this write.
         await Gitea.AddAsync("meanwhile");
         var bad = await Gitea.ReadStateAsync();
         var resume = $"dr-restore resume {_site.NewestRun}";
         while (steps.Count > 0)
         {
-            await KillAtOneOfAsync(resume, steps);
+            await _site.KillAtOneOfAsync(resume, steps);
         }
 
         var resumed = await RunAsync(0, resume);
@@ -132,20 +132,6 @@ public sealed class GiteaRollbackTests : IAsyncDisposable
     }
 
     private static HashSet<string> DigestsIn(JsonNode? runs) => [.. runs!.AsArray().Select(run => $"{run!["digest"]}")];
-
-    /// <summary>Kills the command when one of the steps begins. Removes that step, and any that has ended before the signal arrived.</summary>
-    private async Task KillAtOneOfAsync(string line, HashSet<string> steps)
-    {
-        using var program = RunningProgram.Start(_site.Call(line));
-        var isReached = await program.ReachesAsync(
-            progress => progress.Word == "begin" && steps.Remove(progress.Step),
-            Cancellation
-        );
-        var killed = await program.KillAsync(Cancellation);
-        TestContext.Current.TestOutputHelper?.WriteLine($"killed:\n{killed.Error}");
-        Assert.True(isReached, $"{string.Join(", ", steps)} did not begin:\n{killed.Output}{killed.Error}");
-        steps.RemoveWhere(step => killed.Error.Contains($" end {step} ", StringComparison.Ordinal));
-    }
 
     private async Task UndoAsync(ProgramResult rollback, string[] bad)
     {

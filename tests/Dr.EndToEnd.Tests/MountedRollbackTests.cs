@@ -29,7 +29,7 @@ public sealed class MountedRollbackTests : IAsyncDisposable
         await _site.KillAfterAsync($"{Rollback} latest", "volumes/prefill");
         Assert.Equal(
             "good",
-            await InPodAsync($"echo last | tee {Files} >/dev/null; cat /archive/.dr-restore-*/files/*/text")
+            await InPodAsync($"echo last | tee {Files} >/dev/null; cat /archive/.dr-restore-*/changes/*/text")
         );
         var run = _site.NewestRun;
         await _site.KillAfterAsync($"dr-restore resume {run}", "volumes/store");

@@ -51,7 +51,7 @@ public sealed class ReplicatedPatroniTests : IAsyncDisposable
         await SucceedAsync($"dr-restore resume {_site.NewestRun}");
         await ScaleAsync(2);
         await AssertSetBackAsync("second");
-        await InLeaderAsync($"test -s /data/.dr-before-{_site.NewestRun}/pgdata/global/pg_control");
+        await InLeaderAsync("! ls -A /data | grep ^.dr-");
 
         await _site.KubectlAsync("delete", "namespace", "pair");
         var report = (await SucceedAsync(Restore("namespace/pair --json"))).Json;

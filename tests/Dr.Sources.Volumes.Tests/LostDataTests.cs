@@ -125,7 +125,7 @@ public sealed class LostDataTests(SharedApiServer servers)
         await fixture.ShellAsync("rm data/?[02468]");
         var captured = await fixture.DigestAsync("data");
         await fixture.BackUpAsync();
-        fixture.Change("data");
+        await fixture.ShellAsync("rm data/*");
 
         var restore = fixture.RestoreAsync(0, "data");
         await fixture.ShellAsync("until compgen -G '.dr-restore-*/files/*'; do sleep 0.05; done; kill -STOP $(<pid)");

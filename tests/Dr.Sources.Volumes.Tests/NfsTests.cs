@@ -94,7 +94,7 @@ public sealed class NfsTests(SharedApiServer servers) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_restore_into_a_mount_needs_no_root_squash_and_keeps_the_old_files()
+    public async Task A_restore_into_a_mount_needs_no_root_squash()
     {
         // ganesha does not set the time of a symbolic link.
         const string SetTimes = "touch --no-dereference --date=@1 . link";
@@ -124,8 +124,7 @@ public sealed class NfsTests(SharedApiServer servers) : IAsyncLifetime
 
         await _lab.RestoreAsync(0, "data");
 
-        Assert.Equal("new", await _lab.ShellAsync($"cat {export}/.dr-before-*/random"));
-        await _lab.ShellAsync($"cd {export}; rm -r .dr-before-*; {SetTimes}");
+        await _lab.ShellAsync($"cd {export}; {SetTimes}");
         Assert.Equal(captured, await _lab.DigestAsync(export));
     }
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Testing;
 using Dr.Testing.Servers;
 
@@ -55,7 +56,7 @@ public sealed class RoundTripTests(SharedApiServer servers)
 
     [Fact]
     [Slow]
-    public async Task A_volume_on_a_mount_point_keeps_the_old_data_inside_where_no_backup_copies_it()
+    public async Task The_old_files_of_a_mount_point_go_to_the_store()
     {
         using var fixture = await VolumeFixture.StartAsync(servers);
         await fixture.AddAsync("data");
@@ -69,7 +70,7 @@ public sealed class RoundTripTests(SharedApiServer servers)
                 """rm -r data/deep; echo later >data/.added; chown 0:0 data; python3 -c "import os; os.removexattr('data', 'user.kind')" """
             );
 
-            await fixture.RestoreAsync(0, "data");
+            var report = (await fixture.RestoreAsync(0, "data")).Json;
             await fixture.BackUpAsync();
 
             Assert.Equal(captured, await fixture.DigestAsync("data/deep"));
@@ -79,7 +80,15 @@ public sealed class RoundTripTests(SharedApiServer servers)
                     """stat -c '%u:%g %a' data; python3 -c "import os; print(os.getxattr('data', 'user.kind'))" """
                 )
             );
-            Assert.Equal("later", await fixture.ShellAsync("[ ! -e data/.added ] && cat data/.dr-before-*/.added"));
+            Assert.Empty(await fixture.ShellAsync("find data -name '.*'"));
+            var notice = report["findings"]!
+                .AsArray()
+                .Single(finding => $"{finding!["code"]}" == Codes.Volumes.OldData);
+            var get = $"{notice!["hint"]}".Split('`')[1];
+            Assert.Equal(
+                "later\n",
+                (await fixture.RunAsync(0, get.Replace("/data ", "/data/.added ", StringComparison.Ordinal))).Out
+            );
             Assert.Equal(
                 6,
                 (await fixture.RunAsync(0, $"dr-restore ls latest volumes:{fixture.Space}/data --json")).Json["items"]!

@@ -65,18 +65,16 @@ internal sealed class SpaceReservation : IDisposable
             return free;
         }
 
-        var floor = free / 2;
+        var floor = SpaceRule.FloorOf(free, size, request.IsNodeDisk);
         if (request.Limit is { } limit)
         {
             floor = Math.Max(floor, free - limit);
         }
 
-        // The kubelet evicts pods when less than 15% of a node's disk is free. On a disk that is fuller already, half of the rest may be used,
-        // but not for a mount, which holds a whole database.
-        var evictionLimit = size / 6;
-        if (request.IsNodeDisk && (free > evictionLimit || request.MountedIn is not null))
+        // A mount holds a whole database, so it gets nothing of a node's disk that is nearly full.
+        if (request is { IsNodeDisk: true, MountedIn: not null })
         {
-            floor = Math.Max(floor, evictionLimit);
+            floor = Math.Max(floor, SpaceRule.EvictionLimitOf(size));
         }
 
         return floor;

@@ -86,7 +86,9 @@ internal sealed class ApplicationRow(ApplicationTimeline timeline, OverviewQuery
                 yield return new(
                     place + old.Suffix,
                     old.Bytes,
-                    $"files of {snapshot.Name} that a restore has replaced; delete them if it works"
+                    old.Suffix.Contains(FileScan.StagePrefix, StringComparison.Ordinal)
+                        ? $"files of {snapshot.Name} that an unfinished run has staged; resume that run, or delete them"
+                        : $"files of {snapshot.Name} that a restore has replaced; delete them if it works"
                 );
             }
         }

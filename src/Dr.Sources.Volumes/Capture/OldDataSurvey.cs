@@ -5,15 +5,17 @@ using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Capture;
 
-/// <summary>Finds the directories in which restores have kept the earlier files of a volume.</summary>
+/// <summary>Finds the directories in which restores have kept the earlier files of a volume, or have left staged ones for a day.</summary>
 internal static class OldDataSurvey
 {
     // Such a directory does not change, so only a new one is measured.
     private const string Script = $$"""
         path=$(readlink -m -- "$1"); shift
-        for old in "$path".before-run-* "$path"/{{FileScan.OldDataPrefix}}run-*; do
+        stage={{FileScan.StagePrefix}}run-
+        for old in "$path".before-run-* "$path"/{{FileScan.OldDataPrefix}}run-* "$path/$stage"* "$path/../$stage"????????T??????Z-??????"-${path##*/}"; do
           [ -d "$old" ] || continue
           name=${old#"$path"}
+          case $name in */"$stage"*) [ -n "$(find "$old" -maxdepth 0 -mtime +0)" ] || continue ;; esac
           case " $* " in *" $name "*) echo "0 $name" ;; *) echo "0$(timeout 60 du -sk -- "$old" | cut -f 1) $name" ;; esac
         done
         """;

@@ -92,7 +92,7 @@ internal sealed class VolumeCopy(SessionHost node, EngineCatalog engines, Cluste
             );
 
     private string? ParentOf(WantedVolume wanted, bool isMount) =>
-        (wanted.FirstPass ?? wanted.Earlier) is { } earlier
+        (wanted.FirstPass ?? (wanted.IsReread ? null : wanted.Earlier)) is { } earlier
         && earlier.Repository == Repository
         && (isMount || earlier.Node == wanted.Node)
             ? earlier.Snapshot

@@ -75,6 +75,9 @@ internal sealed record VolumeOptions(VolumeTools Tools, EngineCatalog Engines) :
     /// <summary>For a rollback: the servers are about to stop, and are then captured again while the application is down.</summary>
     public bool PrecedesStop { get; init; }
 
+    /// <summary>For a restore: the claims all of whose files are read, also those whose size and times have not changed.</summary>
+    public IReadOnlyList<string> Reread { get; init; } = [];
+
     public string Name => VolumesFacts.Source;
 
     public string? LoginFile => Connection?.Kubeconfig;

@@ -61,7 +61,10 @@ internal sealed class VolumePass(BackupSession session, EngineCatalog engines, P
             ListedFiles = listing.Files,
             Digest = listing.Digest is null ? null : DigestOf(target, listing.Digest),
             IsHalfRestored = await IsHalfRestoredAsync(listing, cancellationToken),
-            HasOldData = listing.Skipped.Any(name => name.StartsWith(FileScan.OldDataPrefix, StringComparison.Ordinal)),
+            HasOldData = listing.Skipped.Any(name =>
+                name.StartsWith(FileScan.OldDataPrefix, StringComparison.Ordinal)
+                || name.StartsWith(FileScan.StagePrefix, StringComparison.Ordinal)
+            ),
         };
         if (result.Digest is not null && result.Digest == request.KnownDigest)
         {
@@ -135,7 +138,7 @@ internal sealed class VolumePass(BackupSession session, EngineCatalog engines, P
             .OwnDirectories.Concat(request.Excluded.Select(pattern => ResticPattern.Literal(path) + pattern))
             .Select(pattern => $"--exclude={pattern}");
 
-    /// <summary>Whether a restore has started to move the old entries away. See <c>place-volume.sh</c>.</summary>
+    /// <summary>Whether a restore has started to move the old entries away. See <c>place-volume.sh</c> and <c>patch-volume.sh</c>.</summary>
     private async Task<bool> IsHalfRestoredAsync(FilesListed listing, CancellationToken cancellationToken)
     {
         var skipped = listing.Skipped.ToHashSet();
@@ -143,6 +146,7 @@ internal sealed class VolumePass(BackupSession session, EngineCatalog engines, P
         var signs = new List<string>();
         foreach (var stage in stages)
         {
+            signs.Add($"{stage}/adopting");
             signs.Add($"{stage}/cleared");
             if (skipped.Contains(FileScan.OldDataPrefix + stage[FileScan.StagePrefix.Length..]))
             {

@@ -265,6 +265,7 @@ internal sealed class VolumeSurvey
                     IgnoresDatabases = IsIn(_options.IgnoreDatabases),
                     LastConsistentPoint = LastConsistentPointOf(volume),
                     MayBeEmpty = IsIn(_options.MayBeEmpty),
+                    IsReread = _options.Reread.Contains(volume.Name),
                     IsAccepted = IsAccepted(volume),
                     Restore = restore,
                 }

@@ -10,6 +10,9 @@ internal sealed record WantedVolume(ClusterVolume Volume, string? Node, VolumeSn
 {
     public bool MayBeEmpty { get; init; }
 
+    /// <summary>See <see cref="VolumeOptions.Reread"/>.</summary>
+    public bool IsReread { get; init; }
+
     /// <summary>Null unless its pods may be frozen.</summary>
     public VolumePause? Pause { get; init; }
 

@@ -14,6 +14,9 @@ internal interface IServerRecovery
     /// <exception cref="DrException">The snapshot cannot be read.</exception>
     Task<DatabaseMember?> IdentifyAsync(StoredDirectory data, CancellationToken cancellationToken);
 
+    /// <summary>What a recovery needs to know of the present files, if those are changed in place before it.</summary>
+    Task<string> ReadReplacedAsync(StagedServer server, CancellationToken cancellationToken) => Task.FromResult("");
+
     /// <summary>Changes the staged files. It always starts from those of the point.</summary>
     /// <exception cref="RecoveryException">It failed. The files of the point are then staged again, and restored as they are.</exception>
     Task<RecoveredDatabase> RecoverAsync(StagedDatabase database, CancellationToken cancellationToken);

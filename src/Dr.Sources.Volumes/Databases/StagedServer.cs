@@ -51,6 +51,9 @@ internal sealed class StagedServer(
 
     public IHost Host => node.Host;
 
+    /// <summary>From <see cref="IServerRecovery.ReadReplacedAsync"/>; null if the replaced files are still there.</summary>
+    public string? Replaced { get; init; }
+
     /// <summary>A file in Dr's directory on the node, which exists once this run has put the data directory in place.</summary>
     public string Marker => volumes[plan.Name].Marker;
 

@@ -61,7 +61,7 @@ internal sealed class ResticDocuments(ResticReader reader, ResticWriter writer)
         var size = 0L;
         foreach (var same in blobs.GroupBy(blob => blob.Type, blob => blob.Content))
         {
-            var (content, entries) = Pack(same.Key, same.DistinctBy(IdOf));
+            var (content, entries) = Pack(reader.Cipher, same.Key, same.DistinctBy(IdOf));
             var id = await writer.PutAsync(ResticFile.Data, content, cancellationToken);
             packs.Add(new JsonObject { ["id"] = id, ["blobs"] = entries });
             size += content.Length;
@@ -72,14 +72,15 @@ internal sealed class ResticDocuments(ResticReader reader, ResticWriter writer)
         return size;
     }
 
-    private (byte[] Content, JsonArray Entries) Pack(string type, IEnumerable<byte[]> blobs)
+    /// <returns>The pack, and its blobs for an index.</returns>
+    public static (byte[] Content, JsonArray Entries) Pack(ResticCipher cipher, string type, IEnumerable<byte[]> blobs)
     {
         var content = new List<byte>();
         var header = new List<byte>();
         var entries = new JsonArray();
         foreach (var blob in blobs)
         {
-            var stored = reader.Cipher.Seal(blob);
+            var stored = cipher.Seal(blob);
             header.AddRange([type == TreeBlob ? (byte)1 : (byte)0, .. LengthOf(stored), .. SHA256.HashData(blob)]);
             entries.Add(
                 new JsonObject
@@ -93,7 +94,7 @@ internal sealed class ResticDocuments(ResticReader reader, ResticWriter writer)
             content.AddRange(stored);
         }
 
-        var trailer = reader.Cipher.Seal([.. header]);
+        var trailer = cipher.Seal([.. header]);
         return ([.. content, .. trailer, .. LengthOf(trailer)], entries);
     }
 

@@ -12,6 +12,9 @@ internal sealed record GatewayRights(ResticWriter? Writer, IReadOnlyList<string>
     /// <summary>Null if it may read at any time.</summary>
     public IPackReads? Reads { get; init; }
 
+    /// <summary>Files that it sees in addition to the stored ones.</summary>
+    public IReadOnlyDictionary<ResticFile, byte[]> Overlay { get; init; } = new Dictionary<ResticFile, byte[]>();
+
     /// <summary>Enough for a backup.</summary>
     public static GatewayRights Append(ResticWriter writer) =>
         new(writer, [ResticFile.Data, ResticFile.Index, ResticFile.Snapshots]);

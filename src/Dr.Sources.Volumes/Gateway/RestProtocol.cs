@@ -52,6 +52,11 @@ internal sealed class RestProtocol(ResticFiles files, GatewayRights rights)
             type == ResticFile.Locks
                 ? _locks.ToDictionary(pair => pair.Key, pair => pair.Value.LongLength)
                 : await files.ListAsync(type, cancellationToken);
+        foreach (var (file, content) in rights.Overlay.Where(pair => pair.Key.Type == type))
+        {
+            sizes[file] = content.Length;
+        }
+
         var json = JsonSerializer.SerializeToUtf8Bytes(
             sizes.Select(size => new { Name = size.Key.Id, Size = size.Value }),
             DrJson.Line
@@ -63,9 +68,13 @@ internal sealed class RestProtocol(ResticFiles files, GatewayRights rights)
 
     private async Task ReadAsync(ResticFile file, HttpExchange exchange, CancellationToken cancellationToken)
     {
-        var held = _locks.GetValueOrDefault(file);
+        var held = _locks.GetValueOrDefault(file) ?? rights.Overlay.GetValueOrDefault(file);
         if (
-            (file.Type == ResticFile.Locks ? held?.Length : await files.FindSizeAsync(file, cancellationToken))
+            (
+                held is not null || file.Type == ResticFile.Locks
+                    ? held?.Length
+                    : await files.FindSizeAsync(file, cancellationToken)
+            )
             is not { } size
         )
         {

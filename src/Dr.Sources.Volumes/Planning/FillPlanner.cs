@@ -96,7 +96,8 @@ internal static class FillPlanner
             $"volume {fill.Snapshot.Name}",
             $"{HumanText.Size(fill.Snapshot.Bytes)} of {HumanText.Time(plan.Volumes?.MomentOf(fill.Snapshot) ?? fill.Snapshot.CapturedAt)} into {(fill.IsNew ? "a NEW volume for" : "the volume of")} {fill.Claim}",
             fill.Mode == FillMode.LostStorage ? "its storage is to be refilled; its pods wait until that is done"
-                : fill.Replaces ? $"a helper pod mounts it; data in it is kept in its directory .dr-before-{plan.Run}"
+                : fill.Replaces
+                    ? $"a helper pod mounts it; {WriteDecisions.OfRestore(plan.RequiredVolumes, fill.Snapshot, $"its directory .dr-before-{plan.Run}")}"
                 : "a helper pod mounts it; if it holds data, it is left as it is"
         );
 }

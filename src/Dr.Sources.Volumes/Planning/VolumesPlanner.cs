@@ -119,7 +119,7 @@ internal static class VolumesPlanner
                     + (
                         volumes.KeepsExisting(target)
                             ? "if the directory holds data, it is left as it is"
-                            : $"data in that directory is kept as {target.Path}.before-{plan.Run}"
+                            : WriteDecisions.OfRestore(volumes, target.Snapshot, $"{target.Path}.before-{plan.Run}")
                     )
             ))
             .Concat(volumes.Fills.Select(fill => FillPlanner.DecisionOf(plan, fill)))

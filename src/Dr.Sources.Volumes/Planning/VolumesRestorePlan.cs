@@ -35,6 +35,17 @@ public sealed record VolumesRestorePlan(
     /// <summary>Empty in a plan of an earlier release.</summary>
     public IReadOnlyList<PlannedDatabase> Databases { get; init; } = [];
 
+    /// <summary>By the name of its snapshot: each volume whose present files the run stores. Empty in a plan of an earlier release.</summary>
+    public IReadOnlyDictionary<string, VolumeWrite> Writes { get; init; } = new Dictionary<string, VolumeWrite>();
+
+    /// <summary>Of the link from the store; null if no proof has measured it.</summary>
+    public double? BytesPerSecond { get; init; }
+
+    public List<string> ClaimsInPlace() =>
+        [.. Writes.Values.Where(write => write.IsInPlace).Select(write => write.Claim)];
+
+    public bool IsInPlace(VolumeSnapshot snapshot) => Writes.GetValueOrDefault(snapshot.Name) is { IsInPlace: true };
+
     /// <summary>Null unless a stored log decides the moment of a database on that volume.</summary>
     public PlannedLog? LogOf(string volume) =>
         Databases

@@ -7,6 +7,7 @@ internal static class VolumesSteps
 {
     public const string Stage = "volumes/stage";
     public const string Recover = "volumes/recover";
+    public const string Patch = "volumes/patch";
     public const string Place = "volumes/place";
 
     public const string Fill = "volumes/fill";
@@ -15,6 +16,8 @@ internal static class VolumesSteps
     public const string Prove = "volumes/prove";
 
     public const string MoveBack = "recreate each PersistentVolume from its file in the run's folder";
+
+    private const string FromStore = "restore the files that the run has stored";
 
     public static RestoreStep Proving { get; } =
         new(Prove, "check the restic repository and restore a sample", [], "nothing to undo: it only reads");
@@ -25,9 +28,22 @@ internal static class VolumesSteps
     private static IEnumerable<RestoreStep> ForFiles(RestorePlan plan, VolumesRestorePlan volumes)
     {
         var hosts = volumes.Targets.Select(target => target.Host).Distinct().ToList();
-        foreach (var step in hosts.SelectMany(host => Placing(plan, host)))
+        var patches = volumes.Targets.Any(target => volumes.IsInPlace(target.Snapshot));
+        foreach (var step in hosts.SelectMany(host => Placing(plan, host, patches)))
         {
             yield return step;
+        }
+
+        if (patches)
+        {
+            yield return AfterStop(
+                new(
+                    Patch,
+                    "write and verify what differs, and recover the databases",
+                    [.. hosts.Select(host => RestoreStep.IdOn(host, Stage))],
+                    FromStore
+                )
+            );
         }
 
         List<string> after = [.. hosts.Select(host => RestoreStep.IdOn(host, Place))];
@@ -76,7 +92,7 @@ internal static class VolumesSteps
         }
     }
 
-    private static IEnumerable<RestoreStep> Placing(RestorePlan plan, string host)
+    private static IEnumerable<RestoreStep> Placing(RestorePlan plan, string host, bool patches)
     {
         yield return RestoreStep
             .On(
@@ -89,22 +105,28 @@ internal static class VolumesSteps
             .AfterBarriers(PlanBarrier.Claimed)
             .BeforeBarriers(PlanBarrier.Staged);
 
-        yield return RestoreStep
-            .On(
+        var isStored = plan.RequiredVolumes.Targets.All(target =>
+            target.Host != host || plan.RequiredVolumes.Writes.ContainsKey(target.Snapshot.Name)
+        );
+        yield return AfterStop(
+            RestoreStep.On(
                 host,
                 Place,
                 "put the files in place",
-                [RestoreStep.IdOn(host, Stage)],
-                $"stop the pod, and move the old data back from PATH.before-{plan.Run}"
+                patches ? [RestoreStep.IdOn(host, Stage), Patch] : [RestoreStep.IdOn(host, Stage)],
+                isStored ? FromStore : $"stop the pod, and move the old data back from PATH.before-{plan.Run}"
             )
-            .AfterBarriers(
+        );
+    }
+
+    private static RestoreStep AfterStop(RestoreStep step) =>
+        step.AfterBarriers(
                 PlanBarrier.Staged,
                 PlanBarrier.ServicesStopped,
                 PlanBarrier.Fenced,
                 PlanBarrier.PresentStored
             )
             .BeforeBarriers(PlanBarrier.StateRestored);
-    }
 
     private static RestoreStep Filling() =>
         new RestoreStep(

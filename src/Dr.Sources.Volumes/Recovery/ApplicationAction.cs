@@ -51,7 +51,7 @@ internal sealed class ApplicationAction(
             return StepOutcome.With(
                 ApplicationBoard.Failed,
                 new ApplicationFacts(failed, startedAt, null, RecoveryResults.In(context.Before)),
-                [.. volumes.Snapshots().Select(snapshot => NodeVolume.Failed(context.Plan, snapshot, exception))]
+                [.. volumes.Snapshots().Select(snapshot => VolumeFindings.Failed(context.Plan, snapshot, exception))]
             );
         }
         finally

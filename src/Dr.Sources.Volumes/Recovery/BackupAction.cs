@@ -8,25 +8,55 @@ using Dr.Sources.Volumes.Planning;
 
 namespace Dr.Sources.Volumes.Recovery;
 
-/// <summary>Ends a rollback with a backup, because the newest stored files are otherwise those that it has discarded.</summary>
-internal sealed class BackupAction(RollbackBackup backup) : IStepAction
+/// <summary>Ends a run with a backup, because the newest stored files are otherwise those that it has discarded.</summary>
+internal sealed class BackupAction(RestoreBackup backup) : IStepAction
 {
-    public string Name => VolumesRollbackSteps.Backup;
+    public string Name => StoringSteps.Backup;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var claims = context.Facts<VolumesObservation>(VolumesSteps.Finish).RestoredClaims!;
+        var restored = context.Facts<VolumesObservation>(VolumesSteps.Finish);
+        var claims = context.Plan.Inventory.Rollback is not null
+            ? restored.RestoredClaims!
+            :
+            [
+                .. context
+                    .Plan.RequiredVolumes.Writes.IntersectBy(
+                        restored.Consistency!.Select(volume => volume.Name),
+                        pair => pair.Key
+                    )
+                    .Select(pair => pair.Value.Claim),
+            ];
+        var outcomes = new List<StepOutcome>();
+        foreach (var scope in BackupScope.Of(context.Plan, claims))
+        {
+            outcomes.Add(await BackUpAsync(context, scope with { IsAccepted = true }, cancellationToken));
+        }
+
+        return StepOutcome.Of(
+            string.Join("; ", outcomes.Select(outcome => outcome.Text)),
+            [.. outcomes.SelectMany(outcome => outcome.Findings)]
+        );
+    }
+
+    private async Task<StepOutcome> BackUpAsync(
+        StepContext context,
+        BackupScope scope,
+        CancellationToken cancellationToken
+    )
+    {
+        var claims = scope.Claims;
         try
         {
-            var capture = await backup.RunAsync(context, new(claims) { IsAccepted = true }, cancellationToken);
-            RollbackBackup.RequireRepository(capture);
+            var capture = await backup.RunAsync(context, scope, cancellationToken);
+            RestoreBackup.RequireRepository(capture);
             var stored = capture.Snapshots().Where(snapshot => snapshot is { IsStale: false, IsIncomplete: false });
             var missing = claims.Except(stored.Select(snapshot => snapshot.Name));
             return StepOutcome.Of(
                 NamespaceBackups.Describe(capture),
                 [
                     .. missing.Select(claim =>
-                        NotStored(context.Plan, claim, RollbackBackup.ProblemOf(capture, claim).Message)
+                        NotStored(context.Plan, claim, RestoreBackup.ProblemOf(capture, claim).Message)
                     ),
                     .. capture.AllFindings().Where(finding => finding.Code == Codes.Volumes.HookFailed),
                 ]
@@ -39,13 +69,6 @@ internal sealed class BackupAction(RollbackBackup backup) : IStepAction
                 [.. claims.Select(claim => NotStored(context.Plan, claim, exception.Message))]
             );
         }
-        finally
-        {
-            if (Directory.Exists(RollbackBackup.CacheIn(context)))
-            {
-                Directory.Delete(RollbackBackup.CacheIn(context), recursive: true);
-            }
-        }
     }
 
     private static Finding NotStored(RestorePlan plan, string claim, string why) =>
@@ -53,7 +76,7 @@ internal sealed class BackupAction(RollbackBackup backup) : IStepAction
             Severity.Warning,
             Codes.Volumes.NotCaptured,
             claim,
-            $"is rolled back, but its newest backup may still have the discarded files: {why}",
-            $"when its pods run, run `dr-service backup {plan.Inventory.Cluster} --namespace {plan.Inventory.Rollback!.Namespace}`"
+            $"is restored, but its newest backup may still have the discarded files: {why}",
+            $"when its pods run, run `dr-service backup {plan.Inventory.Cluster} --namespace {ClaimName.Of(claim).Namespace}`"
         );
 }

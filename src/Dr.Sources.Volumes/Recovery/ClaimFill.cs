@@ -27,7 +27,13 @@ internal sealed class ClaimFill
     private readonly string _record;
     private FilledVolume? _filled;
 
-    public ClaimFill(ApiClient api, StepContext context, VolumeFill fill, VolumeTransfer? transfer = null)
+    /// <param name="means">Null if it only cleans up.</param>
+    public ClaimFill(
+        ApiClient api,
+        StepContext context,
+        VolumeFill fill,
+        (VolumeStaging Staging, VolumeTransfer Transfer)? means = null
+    )
     {
         var name = ClaimMounts.NameOf(context.Plan.Run, fill.Claim).Name;
         _api = api;
@@ -39,7 +45,7 @@ internal sealed class ClaimFill
         _hold = new ClaimHold(api, context, fill);
         _temporary = new TemporaryClaim(api, _objects, _mounted, fill.Claim);
         _others = new OtherRecords(api, _objects, fill.Claim);
-        _write = new ClaimWrite(api, context, fill, _hold, _pod, transfer);
+        _write = new ClaimWrite(api, context, fill, _hold, _pod, means?.Staging, means?.Transfer);
         _record = Path.Combine(context.Folder, $"{name}.json");
     }
 
@@ -49,7 +55,7 @@ internal sealed class ClaimFill
     public StagedVolume? Staged => _write.Staged;
 
     /// <summary>Whether an earlier attempt has put its files in place.</summary>
-    public bool IsPlaced => Staged is null && _filled is { IsKept: false };
+    public bool IsPlaced => Staged is null && _filled is { IsKept: false } && !_write.IsOnlyPrepared;
 
     private bool IsHeld => Fill.Mode != FillMode.ExistingClaim;
 
@@ -101,6 +107,12 @@ internal sealed class ClaimFill
             await (IsHeld ? _hold.ReadAsync(cancellationToken) : _write.RefuseUsedAsync(cancellationToken));
         }
     }
+
+    /// <inheritdoc cref="ClaimWrite.Patch"/>
+    public bool NeedsPatch => _write.Patch is not null;
+
+    public async Task PatchAsync(CancellationToken cancellationToken) =>
+        _filled = await _write.PatchAsync(_filled!, cancellationToken);
 
     public async Task PlaceAsync(CancellationToken cancellationToken)
     {
@@ -196,7 +208,10 @@ internal sealed class ClaimFill
         CancellationToken cancellationToken
     )
     {
-        if (_context.Plan.Inventory.Rollback is not null && !IsHeld)
+        if (
+            !IsHeld
+            && (_context.Plan.Inventory.Rollback is not null || _context.Plan.ClaimsToStore().Contains(Fill.Claim))
+        )
         {
             return await new ClaimMounts(_api, _context, nodes).MountAsync(
                 Fill.Claim,
@@ -207,7 +222,7 @@ internal sealed class ClaimFill
         }
 
         if (
-            _context.Ended.ContainsKey(VolumesRollbackSteps.Prefill)
+            _context.Ended.ContainsKey(StoringSteps.Prefill)
             && await _pod.FindRunningAsync(cancellationToken) is { } running
         )
         {

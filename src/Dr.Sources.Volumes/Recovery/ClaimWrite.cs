@@ -17,11 +17,19 @@ internal sealed class ClaimWrite(
     VolumeFill fill,
     ClaimHold hold,
     HelperPod helper,
+    VolumeStaging? staging,
     VolumeTransfer? transfer
 )
 {
     /// <summary>Null unless it has staged the files.</summary>
     public StagedVolume? Staged { get; private set; }
+
+    /// <summary>Null unless the stage gets its files only from <see cref="PatchAsync"/>.</summary>
+    public VolumePatch? Patch { get; private set; }
+
+    /// <summary>The application still runs, and the volume is staged after its stop.</summary>
+    public bool IsOnlyPrepared =>
+        context.Step.Id == StoringSteps.Prefill && context.Plan.RequiredVolumes.IsInPlace(fill.Snapshot);
 
     /// <param name="nodes">How many the cluster has.</param>
     /// <param name="pod">The helper pod, which runs.</param>
@@ -59,15 +67,16 @@ internal sealed class ClaimWrite(
             mount ?? volume.Path ?? throw NotMounted(pod),
             pod.Node!,
             pod.Node!
-        );
+        )
+        {
+            Claim = fill.Claim,
+        };
         context.Report($"{fill.Claim}, {HumanText.Size(fill.Snapshot.Bytes)}, on {pod.Node}");
         if (context.Plan.Inventory.Rollback?.Undoes is { } undone)
         {
             // No pod may have had the volume mounted until now.
-            await new NodeVolume(undone, target, node.Folder, mount is not null).DiscardAsync(
-                node.Host,
-                cancellationToken
-            );
+            var earlier = new NodeVolume(undone, target, node.Folder, mount is not null);
+            await earlier.DiscardAsync(node.Host, cancellationToken);
         }
 
         var files = new NodeVolume(context.Plan.Run, target, node.Folder, mount is not null)
@@ -75,15 +84,29 @@ internal sealed class ClaimWrite(
             Transfer = transfer,
             KeepsPartial = context.Plan.RequiredVolumes.IsRebuild,
         };
-        var (state, refused) = await files.StageAsync(node, !fill.Replaces, cancellationToken);
-        if (state == VolumeScripts.Kept)
+        if (IsOnlyPrepared)
+        {
+            await staging!.PrepareAsync(context, new(node, files), cancellationToken);
+            return result;
+        }
+
+        var staged = await staging!.StageAsync(context, new(node, files), !fill.Replaces, cancellationToken);
+        if (staged.State == VolumeScripts.Kept)
         {
             var clone = new CloneFiles(node.Host, files, context.Plan, fill.Snapshot);
             return result with { IsKept = true, OfClone = await clone.InspectAsync(cancellationToken) };
         }
 
         Staged = new(node, files);
-        return result with { RefusedAttributes = refused };
+        Patch = staged.Patch;
+        return result with { RefusedAttributes = staged.Refused };
+    }
+
+    /// <param name="result">From <see cref="StageAsync"/>.</param>
+    public async Task<FilledVolume> PatchAsync(FilledVolume result, CancellationToken cancellationToken)
+    {
+        await MarkAsync(cancellationToken);
+        return result with { RefusedAttributes = await Patch!.ApplyAsync(cancellationToken) };
     }
 
     /// <param name="result">From <see cref="StageAsync"/>.</param>
@@ -91,14 +114,9 @@ internal sealed class ClaimWrite(
     {
         var (node, files) = Staged!;
         var clone = new CloneFiles(node.Host, files, context.Plan, fill.Snapshot);
-        // A backup must not take the last snapshot for the current state.
-        await new VolumeObjects(api, context.Folder).AnnotateAsync(
-            hold.Name,
-            new() { [HeldClaims.FilledBy] = $"{context.Plan.Run}" },
-            cancellationToken
-        );
+        await MarkAsync(cancellationToken);
         var redirected = await clone.RedirectAsync(cancellationToken);
-        var old = await files.PlaceAsync(node.Host, cancellationToken);
+        var old = await staging!.PlaceAsync(context, node.Host, files, cancellationToken);
         return result with
         {
             OldData = [.. old.Select(path => $"{fill.Claim}:/{Path.GetFileName(path)}")],
@@ -113,6 +131,14 @@ internal sealed class ClaimWrite(
             (await ClusterStorage.ReadUsersAsync(api, fill.Claim, null, cancellationToken)).Where(pod =>
                 pod.Name != helper.Name
             )
+        );
+
+    // A backup must not take the last snapshot for the current state.
+    private Task MarkAsync(CancellationToken cancellationToken) =>
+        new VolumeObjects(api, context.Folder).AnnotateAsync(
+            hold.Name,
+            new() { [HeldClaims.FilledBy] = $"{context.Plan.Run}" },
+            cancellationToken
         );
 
     private HostException NotMounted(ClusterPod pod) =>

@@ -28,6 +28,29 @@ internal sealed class DatabaseRecovery(
     /// <summary>By database: why it is restored as it is.</summary>
     private readonly Dictionary<string, string> _failures = [];
 
+    private bool IsInPlace =>
+        volumes.Values.Any(volume => context.Plan.RequiredVolumes.IsInPlace(volume.Files.Snapshot));
+
+    /// <summary>Saves what a recovery needs to know of the present files. Call it before they are changed in place.</summary>
+    public async Task NoteReplacedAsync(CancellationToken cancellationToken)
+    {
+        var servers =
+            from database in context.Plan.RequiredVolumes.Databases
+            from server in database.Servers
+            where server.Volumes.All(volumes.ContainsKey) && !File.Exists(NoteOf(server))
+            select (Recovery: RecoveryOf(database), Server: server);
+        foreach (var (recovery, server) in servers)
+        {
+            await (_paths.Count == 0 ? ReadStatesAsync(cancellationToken) : Task.CompletedTask);
+            var staged = new StagedServer(server, volumes[server.Name].Node, _paths);
+            await RunRecord.SaveAsync(
+                NoteOf(server),
+                await recovery.ReadReplacedAsync(staged, cancellationToken),
+                clock
+            );
+        }
+    }
+
     /// <param name="placed">Further volumes, which an earlier attempt has put in place.</param>
     /// <exception cref="DrException">A node or the store has failed.</exception>
     public async Task<IReadOnlyList<RecoveryResult>> RunAsync(
@@ -48,7 +71,7 @@ internal sealed class DatabaseRecovery(
         var file = Path.Combine(context.Folder, $"{HelperPod.NameOf("recovered-", databases[0].Name)}.json");
         await ReadStatesAsync(cancellationToken);
         var isPrepared =
-            context.Ended.ContainsKey(VolumesRollbackSteps.Prefill)
+            context.Ended.ContainsKey(StoringSteps.Prefill)
             && context.Step.Id == VolumesSteps.Fill
             && File.Exists(file)
             && _states.Values.All(state => state == VolumeScripts.Recovered);
@@ -112,7 +135,7 @@ internal sealed class DatabaseRecovery(
                 throw new DrException(
                     ErrorCode.Failed,
                     $"cannot recover {database.Name} to {RestoreMoment.Text(log.Reached)}: {exception.Message}",
-                    "its volumes have not been replaced; fix the cause, or restore an earlier moment, or a point without --at"
+                    $"{(IsInPlace ? "the store has its former files" : "its volumes have not been replaced")}; fix the cause, or restore an earlier moment, or a point without --at"
                 );
             }
             catch (Exception exception)
@@ -155,7 +178,7 @@ internal sealed class DatabaseRecovery(
         }
 
         context.Report($"recovering {database.Engine} at {database.Name}");
-        var servers = staged.ConvertAll(ServerOf);
+        var servers = await Task.WhenAll(staged.Select(server => ServerOfAsync(server, cancellationToken)));
         var log = database.Log?.Replay is { } replay
             ? new LogInput(StoredLogs.Of(source, context.Folder), replay)
             {
@@ -180,9 +203,15 @@ internal sealed class DatabaseRecovery(
         };
     }
 
-    private StagedServer ServerOf(PlannedServer server) =>
+    private string NoteOf(PlannedServer server) =>
+        Path.Combine(context.Folder, $"{HelperPod.NameOf("replaced-", $"{server.Name}:{server.Database.Path}")}.json");
+
+    private async Task<StagedServer> ServerOfAsync(PlannedServer server, CancellationToken cancellationToken) =>
         server.Volumes.DistinctBy(name => volumes[name].Node.Host.Name).Count() == 1
             ? new(server, volumes[server.Name].Node, _paths)
+            {
+                Replaced = await RunRecord.LoadAsync<string>(NoteOf(server), cancellationToken),
+            }
             : throw new RecoveryException($"{string.Join(" and ", server.Volumes)} were restored on different nodes");
 
     private RecoveryResult Failed(PlannedDatabase database, string reason)
@@ -227,7 +256,7 @@ internal sealed class DatabaseRecovery(
         }
 
         await Task.WhenAll(
-            changed.Select(volume => volume.Files.StageAsync(volume.Node, keep: false, cancellationToken))
+            changed.Select(volume => volume.Files.StageAsync(volume.Node, keep: false, new(), cancellationToken))
         );
     }
 }

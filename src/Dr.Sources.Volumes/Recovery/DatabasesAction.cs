@@ -50,7 +50,7 @@ internal sealed class DatabasesAction(VolumeTools tools, EngineCatalog engines, 
             .Ended.Values.SelectMany(outcome => outcome.Findings)
             .Where(VolumeItems.IsSurvival)
             .Select(finding => finding.Subject);
-        var results = new[] { VolumesSteps.Recover, VolumesSteps.Fill }
+        var results = new[] { VolumesSteps.Recover, VolumesSteps.Patch, VolumesSteps.Fill }
             .SelectMany(step => RecoveryResults.In(context.Ended.GetValueOrDefault(step)))
             .ToList();
         return

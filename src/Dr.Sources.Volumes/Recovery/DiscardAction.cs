@@ -11,7 +11,7 @@ namespace Dr.Sources.Volumes.Recovery;
 /// <summary>Removes the staged files and the helper pods that an undone rollback has left.</summary>
 internal sealed class DiscardAction(VolumeTools tools, RestoreSetup setup, TargetApi api) : IStepAction
 {
-    public string Name => VolumesRollbackSteps.Discard;
+    public string Name => StoringSteps.Discard;
 
     public bool IsPreparation => true;
 

@@ -19,7 +19,8 @@ internal sealed class FillAction(
     EngineCatalog engines,
     RestoreSource.FromPoint source,
     TargetApi api,
-    VolumeTransfers transfers
+    VolumeTransfers transfers,
+    VolumeStaging staging
 ) : IStepAction
 {
     private const int VolumesAtOnce = 4;
@@ -30,7 +31,7 @@ internal sealed class FillAction(
     /// <summary>For a rollback, while its application runs. The helper pods stay for the step that puts the files in place.</summary>
     public bool OnlyStages { get; init; }
 
-    public string Name => OnlyStages ? VolumesRollbackSteps.Prefill : VolumesSteps.Fill;
+    public string Name => OnlyStages ? StoringSteps.Prefill : VolumesSteps.Fill;
 
     public bool IsPreparation => OnlyStages;
 
@@ -106,7 +107,7 @@ internal sealed class FillAction(
             .. from fill in volumes.Fills
             where !volumes.IsRebuild || context.Facts<BlockedClaims>(RebuildSteps.Block).Claims.Contains(fill.Claim)
             where !OnlyStages || volumes.WhyStagedLate(fill.Snapshot.Name) is null
-            group new ClaimFill(client, context, fill, transfers[fill.Snapshot]) by volumes.UnitOf(
+            group new ClaimFill(client, context, fill, (staging, transfers[fill.Snapshot])) by volumes.UnitOf(
                 fill.Snapshot.Name
             ) into claims
             select new UnitFill([.. claims], engines, source, context, tools.Clock),
@@ -162,7 +163,7 @@ internal sealed class FillAction(
                 $"{HumanText.Count(filled.Volumes.Count(volume => !volume.IsKept), "volume")} filled and checked",
                 filled,
                 [
-                    .. failures.Select(failure => NodeVolume.Failed(plan, failure.Key.Snapshot, failure.Value)),
+                    .. failures.Select(failure => VolumeFindings.Failed(plan, failure.Key.Snapshot, failure.Value)),
                     .. filled.Volumes.SelectMany(volume => volume.OfClone),
                     .. filled.Databases.SelectMany(database => database.Findings),
                 ]

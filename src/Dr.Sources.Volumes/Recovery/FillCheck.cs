@@ -61,7 +61,8 @@ internal static class FillCheck
                 findings.AddRange(
                     snapshot is { IsStale: false, IsIncomplete: false } ? [] : [PlaceAction.Partial(snapshot)]
                 );
-                findings.AddRange(NodeVolume.Lacks(snapshot, filled.RefusedAttributes));
+                findings.AddRange(VolumeFindings.Lacks(snapshot, filled.RefusedAttributes));
+                findings.AddRange(VolumeFindings.OldFiles(snapshot, filled.OldData));
                 findings.AddRange(filled.IsUnpinned ? [ClaimFiles.Unpinned(snapshot)] : []);
             }
         }

@@ -9,8 +9,8 @@ using Dr.Sources.Volumes.Planning;
 
 namespace Dr.Sources.Volumes.Recovery;
 
-/// <summary>Exchanges the volumes of one host for their staged directories, and keeps the old data.</summary>
-internal sealed class PlaceAction(HostSet hosts, TargetCheck check) : IStepAction
+/// <summary>Exchanges the volumes of one host for their staged directories, and keeps the old data unless it is stored.</summary>
+internal sealed class PlaceAction(HostSet hosts, VolumeStaging staging, TargetCheck check) : IStepAction
 {
     public string Name => VolumesSteps.Place;
 
@@ -20,7 +20,7 @@ internal sealed class PlaceAction(HostSet hosts, TargetCheck check) : IStepActio
     {
         var plan = context.Plan;
         var host = context.Step.Host!;
-        var staged = context.Facts<StagedVolumes>(RestoreStep.IdOn(host, VolumesSteps.Stage));
+        var staged = StagedOn(host, context);
         var states = staged.States;
         // A pod may have started while other hosts were staging.
         await check.RunAsync(plan.RequiredVolumes, staged.Pending(plan.RequiredVolumes), cancellationToken);
@@ -39,10 +39,11 @@ internal sealed class PlaceAction(HostSet hosts, TargetCheck check) : IStepActio
             }
 
             findings.AddRange(await clone.RedirectAsync(cancellationToken));
-            var replaced = await volume.PlaceAsync(hosts[host], cancellationToken);
+            var replaced = await staging.PlaceAsync(context, hosts[host], volume, cancellationToken);
             findings.AddRange(await clone.InspectAsync(cancellationToken));
             placed.Add(target.Volume);
             old.AddRange(replaced.Select(path => $"{host}:{path}"));
+            findings.AddRange(VolumeFindings.OldFiles(target.Snapshot, replaced.Select(path => $"{host}:{path}")));
             findings.AddRange(
                 target.Snapshot is { IsStale: false, IsIncomplete: false } ? [] : [Partial(target.Snapshot)]
             );
@@ -53,6 +54,21 @@ internal sealed class PlaceAction(HostSet hosts, TargetCheck check) : IStepActio
             new PlacedVolumes(placed, old),
             findings
         );
+    }
+
+    private static StagedVolumes StagedOn(string host, StepContext context)
+    {
+        var copied = context.Facts<StagedVolumes>(RestoreStep.IdOn(host, VolumesSteps.Stage));
+        if (!context.Step.After.Contains(VolumesSteps.Patch))
+        {
+            return copied;
+        }
+
+        var own = context
+            .Plan.RequiredVolumes.Targets.Where(target => target.Host == host)
+            .Select(target => target.Volume);
+        var patched = context.Facts<StagedVolumes>(VolumesSteps.Patch).States.IntersectBy(own, pair => pair.Key);
+        return new(copied.States.Concat(patched).ToDictionary());
     }
 
     private async Task<Finding> KeptAsync(

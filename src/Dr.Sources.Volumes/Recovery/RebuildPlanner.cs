@@ -1,5 +1,4 @@
 using Dr.Errors;
-using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Planning;
@@ -13,7 +12,7 @@ internal sealed class RebuildPlanner(HostSet hosts, TargetApi api)
     public async Task<RestorePlan> CompleteAsync(RestorePlan plan, CancellationToken cancellationToken)
     {
         var volumes = plan.RequiredVolumes;
-        var spaces = plan.Inventory.Hosts.ToDictionary(host => host.Name, _ => new StagingSpace { IsUnused = true });
+        var spaces = plan.Inventory.Hosts.ToDictionary(host => host.Name, _ => new RebuildSpace());
         var gates = await VolumeGates.ReadAsync(plan, SurveyAsync);
         var unknown = plan.Inventory.RequiredVolumes.Order.Except(
             volumes.Snapshots().Select(snapshot => snapshot.Application())
@@ -40,10 +39,7 @@ internal sealed class RebuildPlanner(HostSet hosts, TargetApi api)
                 onlySurveys: true,
                 cancellationToken
             );
-            if (
-                state != GateState.Filled
-                && !plan.Accepted.Intersect([Codes.Host.DiskSmall, $"{Codes.Host.DiskSmall}@{host.Name}"]).Any()
-            )
+            if (state != GateState.Filled && !WritePlanner.IsShortageAccepted(plan.Accepted, host.Name))
             {
                 // A database replays its log beside its files.
                 var log = volumes

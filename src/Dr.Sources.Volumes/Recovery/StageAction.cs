@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
@@ -8,7 +9,12 @@ using Dr.Sources.Volumes.Transfers;
 namespace Dr.Sources.Volumes.Recovery;
 
 /// <summary>Restores the volumes of one host into directories beside them, and verifies the files. Changes no volume.</summary>
-internal sealed class StageAction(HostRestics restics, VolumeTransfers transfers, TargetCheck check) : IStepAction
+internal sealed class StageAction(
+    HostRestics restics,
+    VolumeStaging staging,
+    VolumeTransfers transfers,
+    TargetCheck check
+) : IStepAction
 {
     public string Name => VolumesSteps.Stage;
 
@@ -20,13 +26,13 @@ internal sealed class StageAction(HostRestics restics, VolumeTransfers transfers
     {
         var plan = context.Plan;
         var targets = plan.RequiredVolumes.Targets.Where(target => target.Host == context.Step.Host).ToList();
-        var staging = Task.WhenAll(targets.Select(target => StageAsync(context, target, cancellationToken)));
+        var work = Task.WhenAll(targets.Select(target => StageAsync(context, target, cancellationToken)));
 
         // The step of an application reports the bytes of all its hosts.
         var results = await (
             context.Step.Action == Name
-                ? transfers.FollowAsync(context, targets.Select(target => target.Snapshot), staging)
-                : staging
+                ? transfers.FollowAsync(context, targets.Select(target => target.Snapshot), work)
+                : work
         );
         var states = targets
             .Zip(results)
@@ -44,7 +50,7 @@ internal sealed class StageAction(HostRestics restics, VolumeTransfers transfers
         );
     }
 
-    /// <returns>No state if the run continues without the volume.</returns>
+    /// <returns>No state if the run continues without the volume, or if <see cref="PatchAction"/> stages it.</returns>
     private async Task<(string? State, IEnumerable<Finding> Findings)> StageAsync(
         StepContext context,
         VolumeTarget target,
@@ -62,11 +68,26 @@ internal sealed class StageAction(HostRestics restics, VolumeTransfers transfers
                 Transfer = transfer,
                 KeepsPartial = plan.RequiredVolumes.IsRebuild,
             };
+            if (plan.RequiredVolumes.IsInPlace(target.Snapshot))
+            {
+                await transfer.InTurnAsync(
+                    () => staging.PrepareAsync(context, new(node, volume), cancellationToken),
+                    cancellationToken
+                );
+                return (null, []);
+            }
+
             var (state, refused) = await transfer.InTurnAsync(
-                () => volume.StageAsync(node, plan.RequiredVolumes.KeepsExisting(target), cancellationToken),
+                () =>
+                    staging.StageAsync(
+                        context,
+                        new(node, volume),
+                        plan.RequiredVolumes.KeepsExisting(target),
+                        cancellationToken
+                    ),
                 cancellationToken
             );
-            return (state, NodeVolume.Lacks(target.Snapshot, refused));
+            return (state, VolumeFindings.Lacks(target.Snapshot, refused));
         }
         // In the plan of an earlier release, the cluster waits for this step. It is restored if the pod cannot start without its data.
         catch (HostException exception)
@@ -75,7 +96,7 @@ internal sealed class StageAction(HostRestics restics, VolumeTransfers transfers
                 && (target is { Moves: true, Snapshot.IsPinned: true } || (entry.IsSpare && exception.IsUnreachable))
             )
         {
-            return (null, [NodeVolume.Failed(plan, target.Snapshot, exception)]);
+            return (null, [VolumeFindings.Failed(plan, target.Snapshot, exception)]);
         }
         finally
         {
@@ -87,6 +108,10 @@ internal sealed class StageAction(HostRestics restics, VolumeTransfers transfers
 /// <param name="States">By PersistentVolume: a constant of <see cref="VolumeScripts"/>. A volume that failed is absent.</param>
 internal sealed record StagedVolumes(IReadOnlyDictionary<string, string> States)
 {
+    /// <summary>Only from <see cref="PatchAction"/>. Read as <see cref="RecoveryResults"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<RecoveryResult>? Databases { get; init; }
+
     /// <summary>The volumes that are staged, and not yet in place.</summary>
     public IReadOnlyList<VolumeTarget> Pending(VolumesRestorePlan plan) =>
         [.. plan.Targets.Where(target => States.GetValueOrDefault(target.Volume) == VolumeScripts.Staged)];

@@ -1,26 +1,30 @@
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Recovery.Running;
+using Dr.Segments;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
 
 namespace Dr.Sources.Volumes.Recovery;
 
-/// <summary>Stores the files that a rollback is about to replace or delete, while no pod uses them.</summary>
-internal sealed class StoreAction(RollbackBackup backup, HostSet hosts, TargetApi api) : IStepAction
+/// <summary>Stores the files that a run is about to replace or delete, while no pod uses them.</summary>
+internal sealed class StoreAction(RestoreBackup backup, HostSet hosts, TargetApi api) : IStepAction
 {
     public string Name => StoredClaims.Step;
 
     // The application may have run since.
     public bool RerunOnResume => true;
 
+    public bool IsPreparation => true;
+
     public static DrException Refusal(NamespaceCapture capture, string claim)
     {
-        var (message, hint) = RollbackBackup.ProblemOf(capture, claim);
+        var (message, hint) = RestoreBackup.ProblemOf(capture, claim);
         return new(
             ErrorCode.Failed,
             $"will not replace the files of {claim}, because they cannot be stored: {message}",
@@ -39,10 +43,65 @@ internal sealed class StoreAction(RollbackBackup backup, HostSet hosts, TargetAp
         var claims = plan.ClaimsToStore();
         var cluster = await api.ReadClusterAsync(cancellationToken);
         claims.ForEach(claim => VolumesPlanner.RefuseUsed(claim, cluster.Pods.Where(pod => !pod.IsHelper)));
-        var capture = await backup.RunAsync(context, new(claims) { SkipsOthers = true }, cancellationToken);
-        RollbackBackup.RequireRepository(capture);
-        var stored = CompleteSnapshots(plan, capture).ConvertAll(snapshot => WithParts(snapshot, context));
-        foreach (var claim in plan.ReplacedClaims())
+        var stored = new List<VolumeSnapshot>();
+        var notices = new List<Finding>();
+        foreach (var scope in BackupScope.Of(plan, claims))
+        {
+            try
+            {
+                var capture = await CaptureAsync(context, scope, cancellationToken);
+                var complete = CompleteSnapshots(plan, capture).ConvertAll(snapshot => WithParts(snapshot, context));
+                stored.AddRange(complete);
+                notices.AddRange(
+                    plan.Inventory.Rollback is null ? complete.Select(snapshot => Stored(capture, snapshot)) : []
+                );
+                await RequireAllAsync(plan, capture, stored, cancellationToken);
+            }
+            catch (DrException exception)
+                when (plan.Inventory.Rollback is null && !cancellationToken.IsCancellationRequested)
+            {
+                // A restore keeps the files that it cannot store.
+                context.Report($"{exception.Message}; hint: {exception.Hint}");
+            }
+        }
+
+        return StepOutcome.With(
+            $"{HumanText.Count(stored.Count, "volume")} stored, {HumanText.Size(stored.Sum(snapshot => snapshot.AddedBytes))} added",
+            new StoredPresent(stored),
+            notices
+        );
+    }
+
+    // Only a file that was read counts as right. The backup before the stop has done that, unless this one cannot build on it.
+    private async Task<NamespaceCapture> CaptureAsync(
+        StepContext context,
+        BackupScope scope,
+        CancellationToken cancellationToken
+    )
+    {
+        var read = Prestored(context).Snapshots.Where(snapshot => snapshot is { IsStale: false, IsIncomplete: false });
+        var unread = (context.Plan.Volumes?.ClaimsInPlace() ?? []).Except(read.Select(snapshot => snapshot.Name));
+        var capture = await backup.RunAsync(
+            context,
+            scope with
+            {
+                SkipsOthers = true,
+                Reread = [.. unread],
+            },
+            cancellationToken
+        );
+        RestoreBackup.RequireRepository(capture);
+        return capture;
+    }
+
+    private async Task RequireAllAsync(
+        RestorePlan plan,
+        NamespaceCapture capture,
+        List<VolumeSnapshot> stored,
+        CancellationToken cancellationToken
+    )
+    {
+        foreach (var claim in plan.Inventory.Rollback is null ? [] : plan.ReplacedClaims())
         {
             if (
                 !stored.Exists(snapshot => snapshot.Volume == claim.Volume)
@@ -52,11 +111,24 @@ internal sealed class StoreAction(RollbackBackup backup, HostSet hosts, TargetAp
                 throw Refusal(capture, claim.Name);
             }
         }
+    }
 
-        return StepOutcome.With(
-            $"{HumanText.Count(stored.Count, "volume")} stored, {HumanText.Size(stored.Sum(snapshot => snapshot.AddedBytes))} added",
-            new StoredPresent(stored),
-            []
+    private static StoredPresent Prestored(StepContext context) =>
+        context.Ended.ContainsKey(StoringSteps.Prestore)
+            ? context.Facts<StoredPresent>(StoringSteps.Prestore)
+            : new([]);
+
+    private static Finding Stored(NamespaceCapture capture, VolumeSnapshot snapshot)
+    {
+        var isAbnormal = capture.Volumes.Any(volume => volume.Name == snapshot.Name && volume.Unaccepted is not null);
+        var command =
+            $"dr-restore get latest volumes:{snapshot.Name}{(isAbnormal ? "@found" : "")} --at {RestoreMoment.Text(capture.ExactTime())}";
+        return new(
+            Severity.Notice,
+            Codes.Volumes.OldData,
+            snapshot.Name,
+            "its former files are in the store",
+            $"`{command}` reads them"
         );
     }
 
@@ -64,7 +136,8 @@ internal sealed class StoreAction(RollbackBackup backup, HostSet hosts, TargetAp
     private static List<VolumeSnapshot> CompleteSnapshots(RestorePlan plan, NamespaceCapture capture) =>
         [
             .. from volume in capture.Volumes.IntersectBy(plan.ClaimsToStore(), volume => volume.Name)
-            let isReplaced = plan.ReplacedClaims().Exists(claim => claim.Name == volume.Name)
+            let isReplaced = plan.Inventory.Rollback is null
+                || plan.ReplacedClaims().Exists(claim => claim.Name == volume.Name)
             let snapshot = (isReplaced ? volume.Unaccepted : null) ?? volume.Snapshot
             where
                 snapshot
@@ -84,8 +157,7 @@ internal sealed class StoreAction(RollbackBackup backup, HostSet hosts, TargetAp
     private static VolumeSnapshot WithParts(VolumeSnapshot stopped, StepContext context)
     {
         var restored = context.Plan.Volumes?.Destinations().Select(target => target.Snapshot) ?? [];
-        var running = context
-            .Facts<StoredPresent>(VolumesRollbackSteps.Prestore)
+        var running = Prestored(context)
             .Snapshots.Concat(restored)
             .Where(snapshot => snapshot.Name == stopped.Name)
             .SelectMany(snapshot => snapshot.Databases ?? [])

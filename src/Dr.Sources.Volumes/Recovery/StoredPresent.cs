@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Dr.Errors;
 using Dr.Manifests;
 using Dr.Modules.Restores;
@@ -15,6 +16,17 @@ internal sealed record StoredPresent(IReadOnlyList<VolumeSnapshot> Snapshots)
 {
     public IReadOnlyDictionary<string, string> Volumes =>
         Snapshots.ToDictionary(snapshot => snapshot.Name, snapshot => snapshot.Volume);
+
+    /// <summary>Of a backup before the stop: all that it has read, also in an abnormal state. Otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<VolumeSnapshot>? Found { get; init; }
+
+    /// <summary>What a step has stored of a volume; null if it has nothing of it.</summary>
+    public static VolumeSnapshot? Find(StepContext context, string step, NodeVolume volume)
+    {
+        var stored = context.Ended.ContainsKey(step) ? context.Facts<StoredPresent>(step) : new([]);
+        return (stored.Found ?? stored.Snapshots).FirstOrDefault(snapshot => snapshot.Volume == volume.Volume);
+    }
 
     /// <summary>The source with the snapshots that a rollback has stored, instead of its own.</summary>
     /// <exception cref="DrException">That run is unknown or still running, or a snapshot is gone.</exception>

@@ -93,7 +93,7 @@ internal sealed class SummaryAction(HostSet hosts) : IStepAction
             }
             catch (HostException exception)
             {
-                lost[target.Volume] = NodeVolume.Failed(plan, target.Snapshot, exception);
+                lost[target.Volume] = VolumeFindings.Failed(plan, target.Snapshot, exception);
             }
         }
 

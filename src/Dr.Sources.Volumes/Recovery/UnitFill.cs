@@ -37,10 +37,9 @@ internal sealed class UnitFill(
                 .Where(claim => claim.Staged is not null)
                 .ToDictionary(claim => claim.Fill.Snapshot.Name, claim => claim.Staged!);
             var placed = claims.Where(claim => claim.IsPlaced).Select(claim => claim.Fill.Snapshot.Name);
-            Databases = await new DatabaseRecovery(engines, source, context, staged, clock).RunAsync(
-                [.. placed],
-                cancellationToken
-            );
+            var recovery = new DatabaseRecovery(engines, source, context, staged, clock);
+            await PatchAsync(recovery, cancellationToken);
+            Databases = await recovery.RunAsync([.. placed], cancellationToken);
             if (onlyStages)
             {
                 return;
@@ -57,6 +56,19 @@ internal sealed class UnitFill(
         {
             await Task.WhenAll(claims.Select(claim => claim.CleanUpAsync()));
             throw;
+        }
+    }
+
+    private async Task PatchAsync(DatabaseRecovery recovery, CancellationToken cancellationToken)
+    {
+        if (claims.Where(claim => claim.NeedsPatch).ToList() is [_, ..] patched)
+        {
+            await Task.WhenAll(claims.Select(claim => claim.RequireUnusedAsync(cancellationToken)));
+            await recovery.NoteReplacedAsync(cancellationToken);
+            foreach (var claim in patched)
+            {
+                await claim.PatchAsync(cancellationToken);
+            }
         }
     }
 }

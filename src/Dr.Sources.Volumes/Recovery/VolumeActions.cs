@@ -22,12 +22,13 @@ internal sealed class VolumeActions(
     private readonly HostSet _hosts = HostSet.Of(plan.Inventory, setup.Clock);
     private readonly TargetApi _api = new(plan.Inventory, setup);
     private readonly HostRestics _restics = new(tools, plan.Inventory, point);
+    private readonly VolumeStaging _staging = new(tools, point);
 
     public IReadOnlyList<IStepAction> List()
     {
         var files = FilesOf(plan);
         var databases = new DatabasesAction(tools, engines, _api);
-        var backup = new RollbackBackup(tools, setup, _api);
+        var backup = new RestoreBackup(tools, setup, _api);
         return
         [
             .. files.Actions,
@@ -39,9 +40,19 @@ internal sealed class VolumeActions(
             new ApplicationAction(files, databases, _api, setup.Clock),
             new SummaryAction(_hosts),
             new MarkAction(point, _api, engines, setup.Clock),
-            new FillAction(tools, engines, point, _api, files.Transfers) { OnlyStages = true },
+            new PatchAction(
+                _restics,
+                _staging,
+                files.Transfers,
+                CheckOf(beforeStop: null),
+                engines,
+                point,
+                setup.Clock
+            ),
+            new FillAction(tools, engines, point, _api, files.Transfers, _staging) { OnlyStages = true },
             new DiscardAction(tools, setup, _api),
             new PrestoreAction(backup, _api),
+            new RefreshAction(backup, setup.Clock),
             new StoreAction(backup, _hosts, _api),
             new BackupAction(backup),
             new ProveAction(tools, point, setup.Clock),
@@ -56,10 +67,10 @@ internal sealed class VolumeActions(
         var transfers = new VolumeTransfers(part, tools.Clock);
         return new(
             transfers,
-            new(_restics, transfers, CheckOf(plan.Inventory.Rollback)),
+            new(_restics, _staging, transfers, CheckOf(plan.Inventory.Rollback)),
             new(tools, engines, _restics, transfers, point),
-            new(_hosts, CheckOf(beforeStop: null)),
-            new(tools, engines, point, _api, transfers),
+            new(_hosts, _staging, CheckOf(beforeStop: null)),
+            new(tools, engines, point, _api, transfers, _staging),
             new(_api)
         );
     }

@@ -19,13 +19,20 @@ internal static class VolumeScripts
     public static readonly string Places =
         $"first_file() {{ {FirstFile}; }}\n" + EmbeddedScript.Read(typeof(VolumeScripts), "volume-places.sh");
 
-    public static readonly string Stage = Places + EmbeddedScript.Read(typeof(VolumeScripts), "stage-volume.sh");
+    private static readonly string s_restore = Places + EmbeddedScript.Read(typeof(VolumeScripts), "restore-files.sh");
+
+    public static readonly string Stage = s_restore + EmbeddedScript.Read(typeof(VolumeScripts), "stage-volume.sh");
+
+    public static readonly string Patch = s_restore + EmbeddedScript.Read(typeof(VolumeScripts), "patch-volume.sh");
+
+    public static readonly string Survey = Places + EmbeddedScript.Read(typeof(VolumeScripts), "survey-volume.sh");
 
     public static readonly string Close = Places + EmbeddedScript.Read(typeof(VolumeScripts), "close-volume.sh");
 
-    public static readonly string Discard = Places + "rm -rf -- \"$stage\"";
+    public static readonly string Discard = Places + EmbeddedScript.Read(typeof(VolumeScripts), "discard-stage.sh");
 
-    public static readonly string DiscardPartial = Places + "[ -e \"$stage/staged\" ] || rm -rf -- \"$stage\"";
+    public static readonly string DiscardPartial =
+        Places + """[ -e "$stage/staged" ] || [ -e "$stage/adopting" ] || rm -rf -- "$stage" "$list" """;
 
     public static readonly string Recovery = Places + EmbeddedScript.Read(typeof(VolumeScripts), "recovery-state.sh");
 

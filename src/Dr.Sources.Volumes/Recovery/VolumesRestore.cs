@@ -139,9 +139,9 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
             );
         }
 
-        return plan.Volumes is { } planned
-            ? plan.With([.. VolumesPlanner.Decisions(plan, planned)], [.. VolumesSteps.For(plan, planned)])
-            : plan;
+        return plan.Volumes is null
+            ? plan
+            : await new RunningPlanner(tools, setup, ApiOf(inventory)).CompleteAsync(plan, point, cancellationToken);
     }
 
     public IReadOnlyList<IStepAction> Actions(RestorePlan plan, RestoreSource source) =>
@@ -210,7 +210,13 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
         {
             LaterClaims = plan.LaterClaims,
         };
-        volumes = await planner.AddAsync(newer, ApiOf(plan.Inventory), cancellationToken);
+        var rates = (listing?.Points ?? [])
+            .SelectMany(entry => entry.Proofs)
+            .Select(proof => proof.Times?.BytesPerSecond);
+        volumes = await planner.AddAsync(newer, ApiOf(plan.Inventory), cancellationToken) with
+        {
+            BytesPerSecond = rates.FirstOrDefault(rate => rate > 0),
+        };
 
         // The snapshots of an undo are not those that a proof has checked.
         return listing is not null && plan.Inventory.Rollback?.Undoes is null

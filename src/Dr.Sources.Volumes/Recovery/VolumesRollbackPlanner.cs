@@ -2,10 +2,8 @@ using Dr.Errors;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Restores;
-using Dr.Modules.Sources;
 using Dr.Recovery;
 using Dr.Recovery.Running;
-using Dr.Sources.Volumes.Capture;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
@@ -36,9 +34,9 @@ internal sealed class VolumesRollbackPlanner(VolumeTools tools, RestoreSetup set
             return plan;
         }
 
-        var backup = (SourceContext)setup.OpenBackup!(plan.Inventory.Cluster);
+        var access = new StoreAccess(setup, plan);
         var cluster = await api.ReadClusterAsync(cancellationToken);
-        var protectedClaims = await ListProtectedAsync(backup, cluster, cancellationToken);
+        var protectedClaims = await access.ListProtectedAsync(cluster, cancellationToken);
         plan = plan with
         {
             LaterClaims =
@@ -64,9 +62,9 @@ internal sealed class VolumesRollbackPlanner(VolumeTools tools, RestoreSetup set
         }
 
         RequireStorable(plan, cluster, protectedClaims);
-        await RequireWriteAccessAsync(plan, backup.RequiredStorage, cancellationToken);
-        return VolumesRollbackSteps.Add(
-            plan.Volumes is null ? plan : await InspectNodesAsync(plan, cluster, cancellationToken)
+        await RequireWriteAccessAsync(plan, access, cancellationToken);
+        return StoringSteps.AddToRollback(
+            plan.Volumes is null ? plan : await InspectNodesAsync(plan, source, cluster, cancellationToken)
         );
     }
 
@@ -86,23 +84,6 @@ internal sealed class VolumesRollbackPlanner(VolumeTools tools, RestoreSetup set
             }
         );
         return plan with { Volumes = volumes with { Databases = [.. databases] } };
-    }
-
-    // By uid, because dr.yaml may describe another cluster than the target.
-    private static async Task<HashSet<string>> ListProtectedAsync(
-        SourceContext backup,
-        ClusterStorage cluster,
-        CancellationToken cancellationToken
-    )
-    {
-        if (!backup.Sources.Contains(VolumesFacts.Source))
-        {
-            return [];
-        }
-
-        using var backups = new NamespaceBackups(backup.Clock);
-        var uids = (await backups.SurveyAsync(backup, cancellationToken)).Wanted.Select(wanted => wanted.Volume.Uid);
-        return [.. cluster.Volumes.IntersectBy(uids, volume => volume.Uid).Select(volume => volume.Name)];
     }
 
     private static void RequireFiles(RestorePlan plan, HashSet<string> protectedClaims)
@@ -178,7 +159,7 @@ internal sealed class VolumesRollbackPlanner(VolumeTools tools, RestoreSetup set
 
     private async Task RequireWriteAccessAsync(
         RestorePlan plan,
-        SourceStorage storage,
+        StoreAccess access,
         CancellationToken cancellationToken
     )
     {
@@ -188,7 +169,7 @@ internal sealed class VolumesRollbackPlanner(VolumeTools tools, RestoreSetup set
         }
 
         var rollback = plan.Inventory.Rollback!;
-        if (storage.IsCopy)
+        if (access.IsCopy)
         {
             throw Refusal($"{rollback}", "its present files cannot be stored in a copy of the store", "remove --store");
         }
@@ -196,10 +177,7 @@ internal sealed class VolumesRollbackPlanner(VolumeTools tools, RestoreSetup set
         await tools.RequireAsync(cancellationToken);
         try
         {
-            storage.Sign([]);
-            await using var lease = await storage
-                .Leases.For($"rollbacks/{rollback.Namespace}")
-                .AcquireAsync("plan of a rollback", cancellationToken);
+            await access.RequireWritableAsync(rollback.Namespace, cancellationToken);
         }
         catch (DrException exception) when (exception is KeyException or StoreException)
         {
@@ -212,28 +190,21 @@ internal sealed class VolumesRollbackPlanner(VolumeTools tools, RestoreSetup set
         }
     }
 
-    /// <summary>Checks the free space, and marks the volumes that cannot be staged while the application runs.</summary>
+    /// <summary>Marks the volumes that cannot be staged while the application runs, and chooses how each is written.</summary>
     private async Task<RestorePlan> InspectNodesAsync(
         RestorePlan plan,
+        RestoreSource.FromPoint source,
         ClusterStorage cluster,
         CancellationToken cancellationToken
     )
     {
-        var hosts = HostSet.Of(plan.Inventory, setup.Clock);
-        var space = new StagingSpace();
-        foreach (var target in plan.RequiredVolumes.Targets)
-        {
-            await space.AddAsync(target.Snapshot, hosts[target.Host], target.Path, cancellationToken);
-        }
-
         var nodes = new TargetNodes(tools, plan.Inventory, cluster, cancellationToken);
         var fills = new List<VolumeFill>();
         foreach (var fill in plan.RequiredVolumes.Fills)
         {
             var why = fill.Mode == FillMode.ExistingClaim ? WhyExclusive(fill.Claim, cluster) : null;
-            if (await nodes.FindMountAsync(fill.Claim) is var (host, path))
+            if (await nodes.FindMountAsync(fill.Claim) is var (host, _))
             {
-                await space.AddAsync(fill.Snapshot, host, path, cancellationToken);
                 var selinux = await host.RunAsync(
                     new HostCommand(["cat", "/sys/fs/selinux/enforce"]),
                     cancellationToken
@@ -253,9 +224,14 @@ internal sealed class VolumesRollbackPlanner(VolumeTools tools, RestoreSetup set
             );
         }
 
+        plan = plan with { Volumes = plan.RequiredVolumes with { Fills = fills } };
+        var stored = plan.ClaimsToStore();
+        var found = await new DestinationSurvey(tools, source, plan).RunAsync(cluster, cancellationToken);
+        found = found.ConvertAll(volume => volume with { IsStored = stored.Contains(volume.Claim) });
+        DestinationSurvey.RequireSpace(plan, found);
         return plan with
         {
-            Volumes = plan.RequiredVolumes with { Fills = fills },
+            Volumes = plan.RequiredVolumes with { Writes = WritePlanner.Plan(plan.RequiredVolumes, found) },
         };
     }
 

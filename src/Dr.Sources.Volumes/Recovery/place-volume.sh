@@ -1,16 +1,12 @@
 # shellcheck shell=sh
 # Follows volume-places.sh. Moves the old files of a volume to $old, and the staged ones into their place. It can be killed and repeated.
-# Prints $old if there were old files.
+# $1: `discard` if the store has the old files
+# Prints $old if old files stay.
 # shellcheck disable=SC2154 # the variables come from volume-places.sh
 set -e
 umask 077
 
-# entries DIRECTORY ARGUMENT...: runs find on its entries, except Dr's own.
-entries() {
-  from=$1
-  shift
-  find "$from" -mindepth 1 -maxdepth 1 ! -name '.dr-restore-*' ! -name '.dr-before-*' "$@"
-}
+if_stored=$1
 
 # Whether the volume has an entry that must be moved away. Its lost+found can stay, unless the snapshot has one too.
 is_used() {
@@ -20,6 +16,11 @@ is_used() {
   [ -e "$path" ] || return 1
   [ -d "$path" ] || return 0
   [ -n "$(entries "$path" ! -name lost+found -print -quit)" ]
+}
+
+# Once the old files are in $old, nothing changes them any more.
+note_stored() {
+  [ "$if_stored" != discard ] || true >"$stage/stored"
 }
 
 clear_mount() {
@@ -34,21 +35,21 @@ clear_mount() {
     )
     entries "$path" -exec mv -t "$old" -- {} +
   fi
-  true >"$stage/cleared"
+  note_stored
+  touch -r "$new" "$stage/cleared"
 }
 
 # A mount point cannot be renamed, so its entries are exchanged. After `cleared`, the entries that it has are restored ones.
+# That file has the time of the restored root.
 place_in_mount() {
   if [ ! -e "$stage/cleared" ]; then
     clear_mount
   fi
   entries "$new" -exec mv -t "$path" -- {} +
   # $new is empty now, so this copies only the owner, the mode, the times and the attributes of the root.
-  if ! cp -a "$new/." "$path/" 2>/dev/null; then
-    chown --reference="$new" "$path"
-    chmod --reference="$new" "$path"
-    touch -r "$new" "$path"
-  fi
+  cp -a "$new/." "$path/" 2>/dev/null || chown --reference="$new" "$path"
+  # cp does not clear the bits setuid, setgid and sticky.
+  [ "$(stat -c %a "$new")" = "$(stat -c %a "$path")" ] || chmod --reference="$new" "$path"
 }
 
 place_directory() {
@@ -60,8 +61,15 @@ place_directory() {
   fi
   if [ -e "$path" ] && ! rmdir "$path" 2>/dev/null; then
     mv -T -- "$path" "$old"
+    note_stored
   fi
   mv -T -- "$new" "$path"
+}
+
+# A run that is resumed later stages its files again.
+remove_stage() {
+  [ ! -e "$1/recovering" ] || flock -n "$1/recovering" true || return 0
+  rm -rf --one-file-system "$1"
 }
 
 if [ ! -e "$marker" ]; then
@@ -76,13 +84,21 @@ if [ ! -e "$marker" ]; then
   elif [ -e "$new" ]; then
     place_directory
   fi
+  each_other_stage remove_stage
   sync -f "$path" 2>/dev/null || sync
   mkdir -p "${marker%/*}"
   disk_of_path >"$marker"
   sync "$marker" 2>/dev/null || sync
 fi
 
-rm -rf "$stage"
+modified=$(stat -c %y "$stage/cleared" 2>/dev/null) || true
+if [ -e "$stage/stored" ]; then
+  rm -rf --one-file-system "$old"
+elif [ -n "$mounted" ] && [ -d "$old" ] && [ -z "$(find "$old" ! -type d -print -quit)" ]; then
+  find "$old" -depth -type d -delete
+fi
+rm -rf "$stage" "$list"
+[ -z "$modified" ] || touch -m -d "$modified" "$path"
 if [ -e "$old" ]; then
   printf '%s\n' "$old"
 fi

@@ -1,18 +1,22 @@
 # shellcheck shell=sh
-# Follows stock-restic.sh and volume-places.sh. Restores the files of a volume into $stage, and verifies them. It can be killed and repeated.
+# Follows restore-files.sh. Restores all files of a volume into $stage, and verifies them. It can be killed and repeated.
 # $1: SNAPSHOT:PARENT, the directory of the snapshot that holds the volume
 # $2: `keep` to leave a volume that holds data
 # Prints restic's progress as JSON, then `placed`, `staged` or `kept`, and then the extended attributes that could not be set.
 # shellcheck disable=SC2154 # the variables come from the scripts in front
 source=$1 if_used=$2
 
-# refused PATTERN: the attributes in restic's errors for the calls xattr.LSet or xattr.LRemove.
-refused() {
-  sed -n "s/.*xattr\.L$1 .* \([A-Za-z0-9_.-]*\): [a-z /]*\"},.*/\2/p" "$work/errors" | sort -u
+# The mark of a volume that is half restored stays.
+remove_files() {
+  if [ -e "$stage/adopting" ]; then
+    rm -rf "$stage/files"
+  else
+    rm -rf "$stage"
+  fi
 }
 
 give_up() {
-  rm -rf "$stage"
+  remove_files
   exit 1
 }
 
@@ -20,6 +24,22 @@ keep() {
   rm -rf "$stage"
   echo kept
   exit
+}
+
+finish_stage() {
+  sync -f "$stage" 2>/dev/null || sync || return 1
+  printf '%s\n' "$lacking" >"$stage/staged.new" && mv "$stage/staged.new" "$stage/staged" || return 1
+  rm -f "$list"
+  printf 'staged %s\n' "$lacking"
+}
+
+# An application that may write beside the stage cannot create a directory that belongs to this account.
+take_over() {
+  if [ "$(stat -c %u "$1")" = "$(id -u)" ] && [ ! -L "$1/files" ] && rm -f "$1/staged"; then
+    [ ! -e "$1/adopting" ] || touch "$stage/patched" "$stage/adopting"
+    mv -T -- "$1/files" "$stage/files"
+  fi
+  rm -rf "$1"
 }
 
 if [ -e "$marker" ]; then
@@ -38,46 +58,23 @@ if [ "$if_used" = keep ] && has_data; then
   keep
 fi
 
-(
-  umask 022
-  mkdir -p "${stage%/*}/" || exit 1
-  umask 077
-  mkdir -p "$stage/files" || exit 1
-  # The backup tool of a running database may fail on an entry of its data directory that it cannot list. The files stay private.
-  [ -z "$mounted" ] || chmod 755 "$stage" || true
-) || exit 1
-
-# restic compares the files that it finds, and fetches only what they lack. It would not separate the hard links of another snapshot.
-# An application that may write beside the stage cannot create a directory that belongs to this account.
-take_over() {
-  if [ "$(stat -c %u "$1")" = "$(id -u)" ] && [ ! -L "$1/files" ] && rm -f "$1/staged" && find "$1/files" ! -type d -links +1 -delete; then
-    mv -T -- "$1/files" "$stage/files"
-  fi
-  rm -rf "$1"
-}
+make_stage || exit 1
 each_unfinished_stage take_over 2>/dev/null
+copy_present "$new"
+remove_special "$stage/files" || give_up
 
-# restic fails if it cannot set an attribute, or cannot remove one that the file system adds, such as system.nfs4_acl. It is then run
-# again without that attribute, which reads the restored files instead of the repository.
-set -- "$source"
-lacking=
-export RESTIC_PROGRESS_FPS=1
-until stock restore "$@" --target "$stage/files" --delete --sparse --verify --json --no-lock 2>"$work/errors"; do
-  count=$#
-  lacking="$lacking $(refused '\(Set\)')"
-  for attribute in $(refused '\(Set\|Remove\)'); do
-    set -- "$@" "--exclude-xattr=$attribute"
-  done
-  if [ $# -eq $count ] || [ $# -gt 20 ]; then
-    # shellcheck disable=SC2016 # $p is sed's: the last line
-    sed -n '1p; $p' "$work/errors" >&2
-    # The files stay for the next attempt, unless other volumes need the space.
-    ! grep -qE 'no space left|quota exceeded' "$work/errors" || give_up
-    exit 1
+# restic compares the files that it finds, and fetches only what they lack. It removes the others only at its end, so they may be in its way.
+had_files=$(ls -A "$stage/files")
+until restore "$source" --target "$stage/files" --delete; do
+  if [ -n "$had_files" ] && { is_full || grep -q 'not empty' "$work/errors"; }; then
+    had_files=
+    rm -rf "$stage/files"
+    continue
   fi
+  # The files stay for the next attempt, unless other volumes need the space.
+  ! is_full || remove_files
+  fail_with_errors
 done
 
 [ -d "$new" ] || give_up
-sync -f "$stage" 2>/dev/null || sync || give_up
-printf '%s\n' "$lacking" >"$stage/staged" || give_up
-printf 'staged %s\n' "$lacking"
+finish_stage || give_up

@@ -30,6 +30,15 @@ else
   exit 1
 fi
 new="$stage/files/$name"
+# Dr puts the paths that a script works on into this file, each as KIND/PATH with a zero byte.
+list="$marker.list"
+
+# entries DIRECTORY ARGUMENT...: runs find on its entries, except Dr's own.
+entries() {
+  from=$1
+  shift
+  find "$from" -mindepth 1 -maxdepth 1 ! -name '.dr-restore-*' ! -name '.dr-before-*' "$@"
+}
 
 # What cannot be searched counts as data.
 has_data() {
@@ -86,13 +95,20 @@ refuse_taken() {
   fi
 }
 
-# each_unfinished_stage COMMAND...: runs it with each directory in which another run has started to restore this volume.
-each_unfinished_stage() {
+# each_other_stage COMMAND...: runs it with each directory in which another run has started to restore this volume.
+each_other_stage() {
   for other in "${stage%%"$run"*}"run-????????T??????Z-??????"${stage#*"$run"}"; do
-    # Hosts are claimed, so no other run is at work there. One that has staged a claim may be.
-    [ -z "$kubelet" ] || [ ! -e "$other/staged" ] || continue
-    if [ -d "$other" ] && [ ! -L "$other" ] && [ ! -e "$other/placing" ] && [ ! -e "$other/recovering" ] && [ "$other" != "$stage" ]; then
+    if [ -d "$other" ] && [ ! -L "$other" ] && [ "$other" != "$stage" ]; then
       "$@" "$other"
     fi
   done
 }
+
+# if_unfinished COMMAND STAGE: runs it with a stage that no run is at work on, and that is not being put in place.
+if_unfinished() {
+  # Hosts are claimed, so no other run is at work there. One that has staged a claim may be.
+  [ -z "$kubelet" ] || [ ! -e "$2/staged" ] || return 0
+  [ -e "$2/placing" ] || [ -e "$2/recovering" ] || "$@"
+}
+
+each_unfinished_stage() { each_other_stage if_unfinished "$1"; }

@@ -12,6 +12,8 @@ namespace Dr.Sources.Volumes.Restic;
 /// <param name="masterKey">As <c>restic cat masterkey</c> prints it.</param>
 internal sealed class ResticCipher(JsonNode masterKey, IRandomSource random)
 {
+    public const int Overhead = NonceSize + TagSize;
+
     private const int NonceSize = 16;
     private const int TagSize = 16;
 

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dr.Errors;
@@ -62,6 +63,19 @@ internal sealed class ResticReader(ResticFiles files, ResticCipher cipher)
         return blob.IsCompressed ? Decompress(content) : content;
     }
 
+    /// <param name="stored">Its bytes in its pack.</param>
+    /// <returns>Null if it is damaged.</returns>
+    public byte[]? OpenBlob(byte[] stored, IndexedBlob blob)
+    {
+        if (cipher.Open(stored) is not { } plain)
+        {
+            return null;
+        }
+
+        var content = blob.UncompressedLength > 0 ? Decompress(plain) : plain;
+        return Convert.ToHexStringLower(SHA256.HashData(content)) == blob.Id ? content : null;
+    }
+
     public DrException Damaged(string problem) =>
         new(ErrorCode.Failed, $"cannot read {files.Description}: {problem}", ResticCheck.RepairHint);
 
@@ -91,7 +105,10 @@ internal sealed class ResticReader(ResticFiles files, ResticCipher cipher)
 internal sealed record IndexedPack(string Id, IReadOnlyList<IndexedBlob> Blobs);
 
 /// <param name="UncompressedLength">0 if it is not compressed.</param>
-internal sealed record IndexedBlob(string Id, string Type, long Offset, long Length, long UncompressedLength);
+internal sealed record IndexedBlob(string Id, string Type, long Offset, long Length, long UncompressedLength)
+{
+    public long ContentLength => UncompressedLength > 0 ? UncompressedLength : Length - ResticCipher.Overhead;
+}
 
 /// <summary>Where an index says that a blob is.</summary>
 internal sealed record StoredBlob(ResticFile Pack, long Offset, long Length, bool IsCompressed);

@@ -19,7 +19,7 @@ work="$folder/restic.$$"
 ) || exit 1
 trap 'rm -rf "$work"' EXIT
 
-# supervise PROGRAM...: runs it until the input ends, and sets $code to its exit code.
+# supervise PROGRAM...: runs it until the input ends or the command $stop_after returns, and sets $code to its exit code.
 supervise() {
   "$@" 3<&- &
   child=$!
@@ -29,10 +29,18 @@ supervise() {
     read -r _ <&3
     kill -KILL $child
   } >/dev/null 2>&1 &
-  watcher=$!
+  watchers=$!
+  if [ -n "${stop_after:-}" ]; then
+    {
+      "$stop_after"
+      kill -KILL $child
+    } >/dev/null 2>&1 3<&- &
+    watchers="$watchers $!"
+  fi
   wait $child
   code=$?
-  kill $watcher 2>/dev/null
+  # shellcheck disable=SC2086 # a list of numbers
+  kill $watchers 2>/dev/null
   return $code
 }
 

@@ -70,11 +70,15 @@ internal sealed class OfferedBackups(ApplicationTimeline timeline, Func<CaptureB
             (_, { CanBeBase: false }) => "the point before it did not pass its last check",
             _ when timeline.MayBeDamaged(capture) => "its files may be damaged or missing in the store",
             _ when !capture.IsOfSameCluster(start) => "the point before it is of another cluster",
-            ({ PrecedesRollback: true }, _) => "the state before a rollback; use the command in its report",
+            ({ PrecedesRollback: true }, _) =>
+                "the state before a rollback or a restore; use the command in its report",
             _ => ProblemIn(capture),
         };
         var kind = capture.Entry.Kind == CaptureKind.Manual ? "manual" : "scheduled";
-        var backup = new ApplicationBackup(capture.Time, null, kind, BytesOf(capture), problem);
+        var backup = new ApplicationBackup(capture.Time, null, kind, BytesOf(capture), problem)
+        {
+            PrecedesRollback = capture.Content is { PrecedesRollback: true },
+        };
         return problem is null && start!.Point.Sources.Contains(RestoreParts.Objects) && !hasObjects(capture)
             ? backup with
             {

@@ -181,18 +181,6 @@ internal sealed class KubeadmSite : IAsyncDisposable
 
     public Task<ProgramResult> RunAsync(string line) => Call(line).RunAsync(Cancellation);
 
-    /// <summary>Kills the command when a step whose id starts with <paramref name="step"/> has ended.</summary>
-    public async Task KillAfterAsync(string line, string step)
-    {
-        using var program = RunningProgram.Start(Call(line));
-        var isReached = await program.ReachesAsync(
-            progress => progress.Word == "end" && progress.Step.StartsWith(step, StringComparison.Ordinal),
-            Cancellation
-        );
-        var result = await program.KillAsync(Cancellation);
-        Assert.True(isReached, result.Error);
-    }
-
     public async Task<string> LabAsync(params string[] arguments) =>
         (await TryAsync(arguments)).Succeeded().Output.Trim();
 

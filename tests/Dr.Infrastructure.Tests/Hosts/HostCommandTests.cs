@@ -7,7 +7,7 @@ public sealed partial class HostCommandTests
 {
     // The last is a run of restic, which has days.
     private const string LongTimeouts =
-        @"HostCommand\.Syncing\(\s*|KubeadmShell\.Script\([^;]*?|GatewayRights\.Read,\s*";
+        @"HostCommand\.Syncing\(\s*|KubeadmShell\.Script\([^;]*?|GatewayRights\.Read( with\s*\{[^}]*\})?,\s*";
 
     /// <summary>On RHEL 7, sync flushes the whole page cache, regardless of its file argument.</summary>
     [Fact]

@@ -84,7 +84,7 @@ public sealed class MySqlTests(SharedApiServer servers) : IAsyncLifetime
         await server.KillAsync();
         await _lab.RestoreAsync(0, "data");
         await server.DockerAsync("start");
-        await server.UntilAsync($"{MariaDbClient} -e 'SELECT 1'; ls -d /srv/data/.dr-before-*");
+        await server.UntilAsync($"{MariaDbClient} -e 'SELECT 1'");
 
         await _lab.BackUpAsync();
 

@@ -38,7 +38,8 @@ public sealed class RollbackDatabaseTests(SharedApiServer servers) : RollbackSit
         await RollBackAsync(0);
         Assert.Equal("9", await server.RunAsync(Count));
         var status = await Fixture.RunAsync(3, $"dr-restore status -n {Fixture.Space}");
-        Assert.Equal(2, status.Out.AsSpan().Count("the state before a rollback"));
+        Assert.Matches($@"Rollbacks[^:]*:\d\d:\S+\s+rollback {App.Run} ", status.Out);
+        Assert.DoesNotContain("the state before a rollback", status.Out, StringComparison.Ordinal);
 
         await server.KillAsync();
         await UndoAsync(0);
@@ -67,6 +68,9 @@ public sealed class RollbackDatabaseTests(SharedApiServer servers) : RollbackSit
             await Fixture.BackUpAsync();
             await server.KillAsync();
         };
+        var stop = App.Stop;
+        await UndoHalfPlacedAsync(server);
+        (App.Undoes, App.Stop) = (null, stop);
 
         await RollBackAsync(0);
 
@@ -135,5 +139,17 @@ public sealed class RollbackDatabaseTests(SharedApiServer servers) : RollbackSit
 
         async Task<long> StoredBytesAsync() =>
             long.Parse(await Fixture.ShellAsync("du -sb store | cut -f1"), provider: null);
+    }
+
+    private async Task UndoHalfPlacedAsync(Workload server)
+    {
+        await Fixture.ShellAsync("touch data/stuck; chattr +i data/stuck");
+        App.Stop = server.KillAsync;
+        await AssertRefusedAsync(1, "step volumes/place");
+        await Fixture.ShellAsync("ls data/.dr-before-*/mysql; chattr -i data/stuck");
+        await UndoAsync(0);
+        Assert.Empty(await Fixture.ShellAsync("find data -name '.dr-*'"));
+        await server.DockerAsync("start");
+        await server.UntilAsync("mariadb-dump -uroot -S /tmp/socket --all-databases >/dev/null");
     }
 }

@@ -14,11 +14,11 @@ public sealed class RollbackFilesTests(SharedApiServer servers) : RollbackSite(s
     public async Task Files_are_staged_beside_a_running_pod_and_the_undo_has_its_last_write()
     {
         await Fixture.BackUpAsync();
+        await Fixture.ShellAsync("echo bad >data/text");
         await Fixture.UseAsync("data");
-        Fixture.Configure("hooks: [{claim: data, before: [sync]}]");
         App.Stop = async () =>
         {
-            await Fixture.ShellAsync("grep good .dr-restore-*/files/data/text; echo last >data/text");
+            await Fixture.ShellAsync("grep good .dr-restore-*/changes/data/text; echo last >data/text");
             await Fixture.DeleteAsync("pod/user");
         };
 
@@ -30,6 +30,20 @@ public sealed class RollbackFilesTests(SharedApiServer servers) : RollbackSite(s
 
         await UndoAsync(0);
         Assert.Equal("last", await Fixture.ShellAsync("cat data/text"));
+    }
+
+    [Fact, Slow]
+    public async Task A_hook_that_the_mistake_has_broken_does_not_stop_it()
+    {
+        await Fixture.BackUpAsync();
+        await Fixture.ShellAsync("echo bad >data/text");
+        await Fixture.UseAsync("data");
+        Fixture.Configure("hooks: [{claim: data, before: [sync]}]");
+        App.Stop = () => Fixture.DeleteAsync("pod/user");
+
+        await RollBackAsync(0);
+
+        Assert.Equal("good", await Fixture.ShellAsync("cat data/text"));
     }
 
     [Fact, Slow]
@@ -116,7 +130,7 @@ public sealed class RollbackFilesTests(SharedApiServer servers) : RollbackSite(s
         await Fixture.ShellAsync("echo good | tee data/text data/stuck");
         await Fixture.BackUpAsync();
         await Fixture.ShellAsync("echo bad | tee data/text data/stuck; chattr +i data/stuck");
-        await AssertRefusedAsync(1, "step volumes/place");
+        await AssertRefusedAsync(1, "step volumes/patch");
         await Fixture.ShellAsync("test ! -e data/text; chattr -i data/stuck");
 
         await UndoAsync(0);
@@ -194,8 +208,9 @@ public sealed class RollbackFilesTests(SharedApiServer servers) : RollbackSite(s
         App.Claims = ["one", "new"];
         await AssertRefusedAsync(1, "no backup of its files");
         App.Claims = ["one", "two"];
-        await disk.LeaveFreeAsync(3 << 20);
-        await AssertRefusedAsync(1, $"cannot stage {Fixture.Space}/one, {Fixture.Space}/two");
+        await Fixture.ShellAsync("rm one/random two/random");
+        await disk.LeaveFreeAsync(3 << 19);
+        await AssertRefusedAsync(1, $"cannot restore {Fixture.Space}/one, {Fixture.Space}/two");
         await Fixture.DeleteAsync($"pv/{Fixture.Space}-two");
         await AssertRefusedAsync(1, "does not exist");
 

@@ -30,6 +30,7 @@ internal sealed record LaterHistory(long Present, long Restored, string? Waiting
             command,
             cancellationToken
         );
+        output += server.Replaced;
         var values = output.Split('\n').Select(line => line.Split(' ')).ToLookup(words => words[0], words => words[^1]);
         return new(Highest(values["present"]), Highest(values["restored"]), values["waiting"].FirstOrDefault(), output);
     }

@@ -48,6 +48,9 @@ internal sealed class PostgreSqlRecovery : IServerRecovery
     public Task<DatabaseMember?> IdentifyAsync(StoredDirectory data, CancellationToken cancellationToken) =>
         StoredCluster.IdentifyAsync(data, cancellationToken);
 
+    public async Task<string> ReadReplacedAsync(StagedServer server, CancellationToken cancellationToken) =>
+        (await LaterHistory.ReadAsync(server, cancellationToken)).Output;
+
     public async Task<RecoveredDatabase> RecoverAsync(StagedDatabase database, CancellationToken cancellationToken)
     {
         var result =

@@ -3,6 +3,7 @@ using Dr.Errors;
 using Dr.Findings;
 using Dr.Modules.Restores;
 using Dr.Modules.Sources;
+using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Runs;
 using Dr.Sources.Volumes.Capture;
@@ -13,14 +14,11 @@ using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Recovery;
 
-/// <summary>Captures the namespace of a rollback, as <c>dr-service backup --namespace</c> does.</summary>
-internal sealed class RollbackBackup(VolumeTools tools, RestoreSetup setup, TargetApi api)
+/// <summary>Captures a namespace for a rollback or a restore, as <c>dr-service backup --namespace</c> does.</summary>
+internal sealed class RestoreBackup(VolumeTools tools, RestoreSetup setup, TargetApi api)
 {
     // The volumes exist, so they mount soon or are lost.
     private static readonly TimeSpan s_mounting = TimeSpan.FromMinutes(2);
-
-    /// <summary>Stands for the state directory, in which files of another user would disable the service's cache.</summary>
-    public static string CacheIn(StepContext context) => Path.Combine(context.Folder, "cache");
 
     /// <summary>Why a capture does not have all files of a claim.</summary>
     public static (string Message, string Hint) ProblemOf(NamespaceCapture capture, string claim) =>
@@ -62,12 +60,7 @@ internal sealed class RollbackBackup(VolumeTools tools, RestoreSetup setup, Targ
         {
             await Task.WhenAll(idle.Select(MountAsync));
             var backup = ContextOf(context, scope, idle.ConvertAll(volume => mounts.PodOf(volume.Name).Name));
-            return (
-                await new ManualCaptures(backup).RunAsync(
-                    [context.Plan.Inventory.Rollback!.Namespace],
-                    cancellationToken
-                )
-            )[0];
+            return (await new ManualCaptures(backup).RunAsync([scope.Namespace], cancellationToken))[0];
         }
         finally
         {
@@ -104,13 +97,15 @@ internal sealed class RollbackBackup(VolumeTools tools, RestoreSetup setup, Targ
                         {
                             OwnPods = pods,
                             PrecedesStop = scope.PrecedesStop,
+                            Reread = scope.Reread,
                             Only = scope.SkipsOthers ? scope.Claims : null,
                         }
                         : source
                 ),
             ],
             Accepted = scope.IsAccepted ? [.. scope.Claims.Select(claim => $"{VolumesFacts.Source}:{claim}")] : [],
-            State = CacheIn(context),
+            // In the state directory, files of another user would disable the service's cache.
+            State = context.Cache,
             Progress = new StepProgress(context),
         };
     }
@@ -126,8 +121,11 @@ internal sealed class RollbackBackup(VolumeTools tools, RestoreSetup setup, Targ
 }
 
 /// <param name="Claims">Those that the capture is for. They are mounted if no pod uses them.</param>
-internal sealed record BackupScope(IReadOnlyList<string> Claims)
+internal sealed record BackupScope(string Namespace, IReadOnlyList<string> Claims)
 {
+    /// <inheritdoc cref="VolumeOptions.Reread"/>
+    public IReadOnlyList<string> Reread { get; init; } = [];
+
     /// <summary>The application is down, and must not wait for the other claims of its namespace.</summary>
     public bool SkipsOthers { get; init; }
 
@@ -136,4 +134,16 @@ internal sealed record BackupScope(IReadOnlyList<string> Claims)
 
     /// <summary>Their state is intended, even if they have lost their files.</summary>
     public bool IsAccepted { get; init; }
+
+    /// <summary>One for each namespace. A rollback has only its own.</summary>
+    public static List<BackupScope> Of(RestorePlan plan, IReadOnlyList<string> claims) =>
+        plan.Inventory.Rollback is { } rollback
+            ? [new(rollback.Namespace, claims)]
+            :
+            [
+                .. claims.GroupBy(
+                    claim => ClaimName.Of(claim).Namespace,
+                    (space, own) => new BackupScope(space, [.. own])
+                ),
+            ];
 }

@@ -1,0 +1,81 @@
+using Dr.Errors;
+using Dr.Infrastructure.Hosts;
+using Dr.Modules.Restores;
+using Dr.Recovery;
+using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Planning;
+using Dr.Sources.Volumes.Restic;
+
+namespace Dr.Sources.Volumes.Recovery;
+
+/// <summary>Compares the volumes of a running cluster with the files that they are to get. Changes nothing.</summary>
+internal sealed class DestinationSurvey(VolumeTools tools, RestoreSource.FromPoint source, RestorePlan plan)
+{
+    /// <exception cref="DrException">The files do not fit on one of the disks.</exception>
+    public static void RequireSpace(RestorePlan plan, IEnumerable<VolumeDestination> volumes)
+    {
+        var disks = volumes
+            .Where(volume => volume.Found is { } found && !WritePlanner.IsShortageAccepted(plan.Accepted, found.Host))
+            .GroupBy(volume => volume.Found!.DiskKey);
+        if (
+            disks.Select(disk => WritePlanner.FindShortage([.. disk])).OfType<DrException>().FirstOrDefault() is
+            { } first
+        )
+        {
+            throw first;
+        }
+    }
+
+    /// <returns>The volumes whose files the run replaces.</returns>
+    /// <exception cref="DrException">A node cannot be reached, or a snapshot cannot be read.</exception>
+    public async Task<List<VolumeDestination>> RunAsync(ClusterStorage cluster, CancellationToken cancellationToken)
+    {
+        var volumes = plan.RequiredVolumes;
+        var hosts = HostSet.Of(plan.Inventory, tools.Clock);
+        var nodes = new TargetNodes(tools, plan.Inventory, cluster, cancellationToken);
+        var cache = Directory.CreateTempSubdirectory("dr-restic-");
+        var readers = new SnapshotReaders(tools, source, cache.FullName);
+        try
+        {
+            var found = new List<VolumeDestination>();
+            foreach (var target in volumes.Targets.Where(target => !volumes.KeepsExisting(target)))
+            {
+                found.Add(await SurveyAsync(hosts[target.Host], target, isKubeletMount: false));
+            }
+
+            foreach (var fill in volumes.Fills.Where(fill => fill is { Mode: FillMode.ExistingClaim, Replaces: true }))
+            {
+                found.Add(
+                    await nodes.FindMountAsync(fill.Claim) is var (host, path)
+                        ? await SurveyAsync(
+                            host,
+                            new(fill.Snapshot, fill.Snapshot.Volume, path, host.Name, host.Name) { Claim = fill.Claim },
+                            isKubeletMount: true
+                        )
+                        : new(fill.Snapshot, fill.Claim, null)
+                );
+            }
+
+            return found;
+        }
+        finally
+        {
+            cache.Delete(recursive: true);
+        }
+
+        async Task<VolumeDestination> SurveyAsync(IHost host, VolumeTarget target, bool isKubeletMount)
+        {
+            var files = new NodeVolume(plan.Run, target, "", isKubeletMount);
+            var state = await files.SurveyAsync(host, cancellationToken);
+            var (trees, root) = await readers.OpenAsync(target.Snapshot, cancellationToken);
+            var estimate = await state.Listing.EstimateAsync(trees, root, cancellationToken);
+            var volume = new FoundVolume(host.Name, target.Path, state.Disk, estimate)
+            {
+                Files = state.Listing.Files,
+                IsMountPoint = state.IsMountPoint,
+                Staged = state.Staged,
+            };
+            return new(target.Snapshot, files.Claim, volume);
+        }
+    }
+}
