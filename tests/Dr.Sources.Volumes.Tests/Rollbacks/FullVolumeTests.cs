@@ -88,6 +88,31 @@ public sealed class FullVolumeTests(SharedApiServer servers) : RollbackSite(serv
         Assert.Equal(good, await ContentAsync());
     }
 
+    [Theory]
+    [InlineData(true, "echo bad | tee data/text data/stuck")]
+    [InlineData(false, "echo bad | tee data/text data/stuck")]
+    [InlineData(true, "rm data/file*; echo bad | tee data/text data/stuck")]
+    public async Task The_former_files_outlast_the_retention_while_the_run_is_unfinished(bool isMounted, string mistake)
+    {
+        await using var disk = isMounted ? await LoopDisk.MountAsync(Fixture, "data", "64M") : null;
+        await Fixture.ShellAsync(
+            "echo good | tee data/text data/stuck; for n in $(seq 200); do head -c 64K /dev/urandom >data/file$n; done"
+        );
+        await Fixture.BackUpAsync();
+        await Fixture.ShellAsync($"{mistake}; chattr +i data/stuck");
+        var bad = await ContentAsync();
+        await AssertRefusedAsync(1, "step volumes/patch");
+        await Fixture.ShellAsync("find . -name stuck -type f -exec chattr -i {} +");
+
+        Fixture.Programs.Reconfigure("daily: 0", "hourly: 0, daily: 0");
+        await Fixture.RunAsync(3, "dr-service backup production");
+        await Fixture.RunAsync(3, "dr-service backup production");
+        await Fixture.RunAsync(0, "dr-service prune production");
+        await UndoAsync(0);
+
+        Assert.Equal(bad, await ContentAsync());
+    }
+
     [Fact]
     public async Task Nothing_is_stopped_if_the_volume_is_read_only()
     {
