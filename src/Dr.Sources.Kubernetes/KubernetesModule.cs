@@ -84,6 +84,7 @@ public sealed class KubernetesModule : ISourceModule
                 Context = request.Target.Context,
                 Select = select,
                 IsTargeted = true,
+                IsElsewhere = request.IsElsewhere,
                 Wait = request.Wait,
                 WithSecrets = true,
                 NamespaceMapping = isCopy
@@ -138,7 +139,7 @@ public sealed class KubernetesModule : ISourceModule
         CancellationToken cancellationToken
     ) => ClaimImages.ReadAsync(source, claims, scratch, cancellationToken);
 
-    public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) => [new ObjectsRestore(setup)];
+    public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) => [new ObjectsPart(setup)];
 
     public Task<RestoreSource.FromPoint> ApplyChangesAsync(
         RestoreSource.FromPoint source,
@@ -188,7 +189,12 @@ public sealed class KubernetesModule : ISourceModule
 
     private static IEnumerable<(string, string)> Lines(ObjectsObservation objects) =>
         [
-            ("objects", $"{objects.Objects} into {objects.Server}; {objects.Equal} as captured, field for field"),
+            (
+                "objects",
+                objects.AreKept
+                    ? $"as they were in {objects.Server}"
+                    : $"{objects.Objects} into {objects.Server}; {objects.Equal} as captured, field for field"
+            ),
             .. Unless(objects.Different, "different"),
             .. Unless(objects.Missing, "missing"),
             .. Unless(objects.Kept, "kept as they were"),

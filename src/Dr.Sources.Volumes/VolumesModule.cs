@@ -136,6 +136,7 @@ public sealed class VolumesModule(VolumeTools tools) : IApplicationData
                 Context = request.Target.Context,
                 Login = options.LoginWith(request.Sources),
                 KeepsFiles = !request.Overwrite,
+                IsElsewhere = request.IsElsewhere,
                 Wait = request.Wait,
                 HelperImage = options.HelperImage,
             },

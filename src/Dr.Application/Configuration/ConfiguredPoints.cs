@@ -45,6 +45,12 @@ public sealed class ConfiguredPoints : IDisposable
     /// <summary>Whether dr.yaml asks for the changes between the points to be stored.</summary>
     public bool IsContinuous { get; }
 
+    /// <summary>If this cluster has been replaced, no later point is listed. Null lists all points.</summary>
+    public string? ClusterUid { get; init; }
+
+    /// <summary>That cluster, once a listing has shown that it was replaced; otherwise null.</summary>
+    public ClusterLife? Life { get; private set; }
+
     public IObjectReader Reader { get; }
 
     public IReadOnlyList<TrustedKey> Trusted { get; }
@@ -55,8 +61,12 @@ public sealed class ConfiguredPoints : IDisposable
 
     public SegmentReader Segments => new(Reader, Layout, Trusted);
 
-    public async Task<CatalogListing> ListAsync(CancellationToken cancellationToken) =>
-        _listing = await Catalog.ListAsync(cancellationToken);
+    public async Task<CatalogListing> ListAsync(CancellationToken cancellationToken)
+    {
+        var all = await Catalog.ListAsync(cancellationToken);
+        Life = all.Replaced.FirstOrDefault(cluster => cluster.Uid == ClusterUid);
+        return _listing = Life is null ? all : all.Until(Life);
+    }
 
     /// <summary>The last listing, from which a point was just chosen; or else a new one.</summary>
     public async Task<CatalogListing> ListOnceAsync(CancellationToken cancellationToken) =>

@@ -17,6 +17,12 @@ public sealed class CaptureChoice(ConfiguredPoints points, IReadOnlyList<ISource
     /// <summary>Whether these parts include the data of applications.</summary>
     public bool IsNeededBy(IReadOnlyList<string> needed) => _data is not null && needed.Contains(_data.Name);
 
+    /// <inheritdoc cref="IApplicationTimelines.ListAwaitedAsync"/>
+    public async Task<IReadOnlyList<AwaitedApplication>> ListAwaitedAsync(
+        CatalogListing listing,
+        CancellationToken cancellationToken
+    ) => _data is null ? [] : await Timelines.ListAwaitedAsync(listing, cancellationToken);
+
     /// <summary>Whether a time names a backup of an application that these parts include.</summary>
     public async Task<bool> NamesBackupAsync(
         DateTimeOffset? time,

@@ -65,9 +65,7 @@ public sealed class MomentChoice(
         }
 
         var at = moment.Time ?? replays.Values.Select(replay => replay.Reached).Append(point.CompletedAt).Max();
-        var ends = moment.Time is null
-            ? await points.Segments.NewestAsync(chains.SelectMany(source => source), cancellationToken)
-            : [];
+        var ends = await ReadEndsAsync(chains, moment, cancellationToken);
         // Without changes after it, the point itself is the end of what is covered.
         var changed = replays.Where(pair =>
             moment.Time is not null || pair.Value.End > pair.Value.Start || carried.ContainsKey(pair.Key)
@@ -112,7 +110,9 @@ public sealed class MomentChoice(
                 cancellationToken
             )
         )
-            .Values.Where(end => end.Until > point.CompletedAt && end.Index is not { Streams: [] })
+            .Values.Where(end =>
+                points.Life is null && end.Until > point.CompletedAt && end.Index is not { Streams: [] }
+            )
             .ToDictionary(end => end.Index is null ? end.Source : RestoreParts.Volumes, end => end.Until);
 
     /// <summary>The same replays as those of an earlier process.</summary>
@@ -173,6 +173,16 @@ public sealed class MomentChoice(
             cancellationToken
         );
 
+    // For a replaced cluster, the newest segments are those of its successor.
+    private async Task<Dictionary<string, SegmentHeader>> ReadEndsAsync(
+        ILookup<string, SegmentChain> chains,
+        RestoreMoment moment,
+        CancellationToken cancellationToken
+    ) =>
+        moment.Time is null && points.Life is null
+            ? await points.Segments.NewestAsync(chains.SelectMany(source => source), cancellationToken)
+            : [];
+
     private SourceMoment ForNow(
         string source,
         RecoveryPoint point,
@@ -194,7 +204,8 @@ public sealed class MomentChoice(
             newest?.Point
         );
         var isFollowed =
-            points.IsContinuous && modules.Any(module => module.Name == source && module.Changes is not null);
+            points is { IsContinuous: true, Life: null }
+            && modules.Any(module => module.Name == source && module.Changes is not null);
         return moment with
         {
             Shortfall =

@@ -100,7 +100,12 @@ internal sealed class ClaimAction(HostSet hosts, TimeProvider clock) : IStepActi
     {
         var wasOurs = context.HadEnded(context.Step.Id);
         var isReleasing = context.Earlier.Any(entry => entry.Step is EtcdSteps.Release or HostSteps.Release);
-        if (isReleasing || !(wasOurs || (context.Plan.Kind.StopsOldCluster && context.Earlier.Count > 0)))
+        // A run of a batch that has failed leaves its hosts to the next application.
+        if (
+            isReleasing
+            || context.Plan.Batch is not null
+            || !(wasOurs || (context.Plan.Kind.StopsOldCluster && context.Earlier.Count > 0))
+        )
         {
             return;
         }

@@ -32,6 +32,7 @@ internal sealed class RollbackRecorder : IProgress<RunEvent>
                 To = plan.Origin.At is { } moment ? HumanText.Time(moment) : $"{plan.Origin.Point}",
                 Resume = $"dr-restore resume {plan.Run}",
                 Undoes = rollback.Undoes,
+                IsOfData = rollback.Data is not null,
             };
     }
 

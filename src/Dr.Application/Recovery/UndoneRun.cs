@@ -1,7 +1,5 @@
 using Dr.Errors;
-using Dr.Infrastructure.Hosts;
 using Dr.Modules.Restores;
-using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 
@@ -22,19 +20,9 @@ internal static class UndoneRun
         var (folder, undone) = RunFolder.Find(setup.RunsFolder, run);
         using var journal = folder.OpenJournal(run);
         await File.WriteAllTextAsync(MarkerIn(folder), $"{plan.Run}", cancellationToken);
-        var hosts = HostSet.Of(undone.Inventory, setup.Clock);
-        // If the undo needs a host that cannot be released, its own claim reports that.
-        await HostReleaseAction.ReleaseAsync(undone, undone.Hosts, ReleaseAsync);
 
-        async Task ReleaseAsync(HostEntry entry)
-        {
-            var files = new HostFiles(hosts[entry.Name]);
-            if (HostClaim.Parse(await files.FindAsync(HostSteps.ClaimFile(entry), cancellationToken))?.Run == run)
-            {
-                await files.RemoveAsync(RunCopy.FileOn(entry, run), cancellationToken);
-                await files.RemoveAsync(HostSteps.ClaimFile(entry), cancellationToken);
-            }
-        }
+        // If the undo needs a host that cannot be released, its own claim reports that.
+        await ClaimedHosts.ReleaseAsync(undone, setup.Clock, cancellationToken);
     }
 
     /// <exception cref="DrException">Its undo has started, so its journal no longer describes the application.</exception>

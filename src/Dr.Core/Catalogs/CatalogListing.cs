@@ -32,6 +32,16 @@ public sealed record CatalogListing(
     /// <summary>The clusters that had this name before the present one, oldest first.</summary>
     public IReadOnlyList<ClusterLife> Replaced { get; init; } = [];
 
+    /// <summary>The listing as it was when a replaced cluster had its last point.</summary>
+    public CatalogListing Until(ClusterLife cluster) =>
+        this with
+        {
+            Points = [.. Points.Where(entry => entry.Point.Id <= cluster.LastPoint)],
+            Findings = [.. Findings.Where(finding => RecoveryPointId.Parse(finding.Subject) <= cluster.LastPoint)],
+            Refused = [.. Refused.Where(id => id <= cluster.LastPoint)],
+            Lost = [.. Lost.Where(id => id <= cluster.LastPoint)],
+        };
+
     /// <summary>The time against which things expire: when the newest point began. Nothing therefore expires while backups fail.</summary>
     public DateTimeOffset ExpiryTime(DateTimeOffset now) =>
         Points.FirstOrDefault(entry => entry.Point.StartedAt <= now)?.Point.StartedAt ?? DateTimeOffset.MinValue;

@@ -30,6 +30,10 @@ public sealed record RollbackRecord(RunId Run, ClusterName Cluster, string Appli
     /// <summary>Null unless an undo has finished.</summary>
     public RunId? UndoneBy { get; init; }
 
+    /// <summary>It is a <c>restore --data-only</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsOfData { get; init; }
+
     public RollbackState State { get; init; }
 
     /// <summary>It undoes a run that has not finished, so the application may have been down from its start.</summary>
@@ -46,7 +50,9 @@ public sealed record RollbackRecord(RunId Run, ClusterName Cluster, string Appli
 
     /// <summary>For example <c>rollback RUN of namespace/shop to TIME</c>.</summary>
     public string Name =>
-        Undoes is { } run ? $"undo {Run} of the rollback {run} of {What}" : $"rollback {Run} of {What} to {To}";
+        Undoes is { } run ? $"undo {Run} of the rollback {run} of {What}"
+        : IsOfData ? $"restore {Run} of the data of {What} to {To}"
+        : $"rollback {Run} of {What} to {To}";
 
     /// <summary>The warnings about those that have not finished, and that no later run has replaced.</summary>
     public static IEnumerable<Finding> Warnings(IReadOnlyList<RollbackRecord> all, DateTimeOffset now) =>

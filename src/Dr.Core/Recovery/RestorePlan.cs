@@ -27,6 +27,9 @@ public sealed record RestorePlan : Sectioned
     /// <summary>The name of the machine that started the run; null if not recorded. A container has a new name on each start.</summary>
     public string? Machine { get; init; }
 
+    /// <summary>The restore of all applications that it is a part of; null for a run by itself.</summary>
+    public RunId? Batch { get; init; }
+
     /// <summary>Preflight findings that the operator has accepted.</summary>
     public IReadOnlyList<string> Accepted { get; init; } = [];
 

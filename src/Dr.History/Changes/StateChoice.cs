@@ -37,7 +37,7 @@ public sealed class StateChoice(
         var last = chain is null
             ? null
             : await points.Segments.FirstIntactAsync(chain, chain.Numbers.Reverse(), cancellationToken);
-        if (last is not { Gap: null } || now - last.WrittenAt > timeout)
+        if (points.Life is not null || last is not { Gap: null } || now - last.WrittenAt > timeout)
         {
             return;
         }

@@ -45,6 +45,7 @@ public sealed class PointSandbox(DrConfiguration configuration, ClusterOptions c
     private readonly Lock _lock = new();
     private RestoreSource.FromPoint? _source;
     private Task<Sandbox>? _sandbox;
+    private bool _isClosed;
 
     internal ObjectSandbox Servers => field ??= new(OpenOnceAsync, cluster, environment);
 
@@ -136,8 +137,15 @@ public sealed class PointSandbox(DrConfiguration configuration, ClusterOptions c
             environment.Random
         );
 
+    /// <summary>It can be repeated.</summary>
     public async ValueTask DisposeAsync()
     {
+        if (_isClosed)
+        {
+            return;
+        }
+
+        _isClosed = true;
         await Servers.DisposeAsync();
         if (_sandbox is { IsCompletedSuccessfully: true })
         {

@@ -22,11 +22,17 @@ internal sealed class Dependencies(
 {
     private readonly ILookup<string, Removal> _removals = timeline.Removals.ToLookup(removal => removal.Last.Key);
 
+    private readonly HashSet<string?> _withSecrets = [];
+
+    /// <summary>The target is another cluster, which may lack any object.</summary>
+    public bool IsElsewhere { get; init; }
+
     /// <summary>Afterwards, all objects of the choice that can be decoded are.</summary>
     public async Task AddAsync(CancellationToken cancellationToken)
     {
         if (!isCopy && choice.Objects.Count > 0)
         {
+            AddRestOfReleases();
             await AddReferrersAsync(cancellationToken);
         }
 
@@ -48,6 +54,7 @@ internal sealed class Dependencies(
                 }
 
                 AddDeletedClaims(chosen, content);
+                AddSecretsBeside(chosen);
             }
         }
     }
@@ -119,6 +126,56 @@ internal sealed class Dependencies(
         }
     }
 
+    // A chart may have objects that nothing in its namespace refers to.
+    private void AddRestOfReleases()
+    {
+        var records = choice
+            .Objects.Values.Where(chosen => IsElsewhere && chosen.State.Facts?.Record is not null)
+            .ToList();
+        foreach (var record in records.DistinctBy(record => record.State.Facts!.Release))
+        {
+            var others = timeline
+                .Keys.Except(choice.Objects.Keys)
+                .Select(key => timeline.Unmarked(key, record.Order))
+                .OfType<ObjectState>()
+                .ToList();
+            foreach (
+                var state in others.Where(state =>
+                    state.Facts?.Release == record.State.Facts!.Release
+                    && state.Space != record.State.Space
+                    && state.Name.Type != ApiTypes.Volumes
+                    && state.Name.Type != ApiTypes.Claims
+                )
+            )
+            {
+                choice.Add(state, ObjectRole.Needed, record.Order).NeededBy.Add(record.State.Key);
+            }
+        }
+    }
+
+    // The plan compares them with the present ones, because the files of a claim may have their passwords.
+    private void AddSecretsBeside(Chosen claim)
+    {
+        if (isCopy || claim.State.Name.Type != ApiTypes.Claims || !_withSecrets.Add(claim.State.Space))
+        {
+            return;
+        }
+
+        foreach (var key in timeline.Keys)
+        {
+            if (
+                timeline.Of(key)[0] is var first
+                && first.Name.Type == ApiTypes.Secrets
+                && first.Space == claim.State.Space
+                && !ApplicationHistory.IsHelmRecord(first)
+                && timeline.Unmarked(key, claim.Order) is { } state
+            )
+            {
+                choice.Add(state, ObjectRole.Context, claim.Order);
+            }
+        }
+    }
+
     // Bindings name service accounts, and webhooks and aggregated APIs name Services.
     private async Task AddReferrersAsync(CancellationToken cancellationToken)
     {
@@ -169,7 +226,8 @@ internal sealed class Dependencies(
 
     /// <returns>Null if it is known to exist, or was deleted on another occasion.</returns>
     private (ObjectState State, bool HasGone)? Candidate(string key, int order) =>
-        _removals[key].FirstOrDefault(removal => choice.Leftovers.Contains(removal) || IsNear(removal, order))
+        IsElsewhere && timeline.Unmarked(key, order) is { } stored ? (stored, false)
+        : _removals[key].FirstOrDefault(removal => choice.Leftovers.Contains(removal) || IsNear(removal, order))
             is { } gone
             ? (gone.Last, true)
         : !isCurrent && timeline.IsAliveAtEnd(key) && timeline.Before(key, order) is { } state ? (state, false)

@@ -176,7 +176,11 @@ public sealed class ObjectResolution : IDisposable
             ? new ApplicationHistory(timeline, rollback.Namespace, timeline.OrderAfter(end, source.Point.Id))
             : null;
         application?.Restrict(choice);
-        await new Dependencies(timeline, choice, _decoder, _isCurrent, IsCopy).AddAsync(cancellationToken);
+        var dependencies = new Dependencies(timeline, choice, _decoder, _isCurrent, IsCopy)
+        {
+            IsElsewhere = _request.Rollback is null && _request.IsElsewhere(source.Point),
+        };
+        await dependencies.AddAsync(cancellationToken);
         return new ResolvedList(choice, _decoder, _names, IsCopy).Create() with
         {
             ImageChanges = application is null

@@ -1,12 +1,14 @@
 using Dr.Errors;
 using Dr.History.Browsing;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Manifests;
 using Dr.Modules.Restores;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Planning;
+using Dr.Sources.Volumes.Format;
 
 namespace Dr.History.Undo;
 
@@ -20,6 +22,12 @@ public sealed record TargetedRequest(ItemRequest Options, StateRequest State)
 
     /// <summary>Null for <c>restore</c>. The one item of a rollback is its namespace.</summary>
     public Rollback? Rollback { get; init; }
+
+    /// <summary>Of the cluster to restore into; null if it is not known.</summary>
+    public string? TargetUid { get; init; }
+
+    /// <inheritdoc cref="Rollback.Options"/>
+    public IReadOnlyList<string> Repeated { get; init; } = [];
 
     /// <inheritdoc cref="ObjectsInventory.Resolved"/>
     public ResolvedObjects? Resolved { get; init; }
@@ -42,6 +50,44 @@ public sealed record TargetedRequest(ItemRequest Options, StateRequest State)
 
     private ObjectSelection? Selection =>
         Options.Names[RestoreParts.Objects].ToList() is [_, ..] entries ? new([], entries) : null;
+
+    /// <summary>Whether the target is another cluster than that of a point.</summary>
+    public bool IsElsewhere(RecoveryPoint point) =>
+        (TargetUid, point.ClusterUid) is ({ } target, { } own) && target != own;
+
+    /// <summary>With what the chosen state says about its cluster and its claims.</summary>
+    public TargetedRequest For(RestoreSource.FromPoint source)
+    {
+        var request = this with { Options = Options with { IsElsewhere = IsElsewhere(source.Point) } };
+        if (Rollback?.Data is not { } data)
+        {
+            return request;
+        }
+
+        var manifest = source.Point.Manifest;
+        var snapshots = VolumesFacts
+            .Of(manifest)
+            .Snapshots.Where(snapshot => snapshot.Application() == Rollback.Namespace)
+            .ToList();
+        data = data with
+        {
+            Claims = snapshots.ConvertAll(snapshot => snapshot.Name),
+            Databases =
+            [
+                .. snapshots
+                    .Where(snapshot => snapshot.Databases?.Any(database => database.Version is not null) == true)
+                    .Select(snapshot => snapshot.Name),
+            ],
+            LeftOut =
+            [
+                .. manifest
+                    .LeftOut.Select(left => left.What.Split('/', 2))
+                    .Where(parts => parts is [RestoreParts.Volumes, _])
+                    .Select(parts => parts[1]),
+            ],
+        };
+        return request with { Rollback = Rollback with { Data = data } };
+    }
 
     /// <summary>The parts to plan. Without volumes in the point, the plan names the claims that get no files.</summary>
     public IReadOnlyList<string> PartsIn(RestoreSource source) =>

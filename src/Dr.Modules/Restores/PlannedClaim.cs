@@ -52,6 +52,18 @@ public sealed record PlannedClaim(string Captured, string Name, ClaimBinding Bin
     [JsonIgnore]
     public JsonObject? Content { get; init; }
 
+    /// <summary>The PersistentVolume that it had in another cluster, if that is stored. Known only while the plan is made.</summary>
+    [JsonIgnore]
+    public JsonObject? OldVolume { get; init; }
+
+    /// <summary>The Secrets of its users that have other passwords than in the restored state. Known only while the plan is made.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<(string Name, bool IsWritten)> OtherSecrets { get; init; } = [];
+
+    /// <summary>It exists, and its files do not descend from the captured ones. Known only while the plan is made.</summary>
+    [JsonIgnore]
+    public bool IsInstalledAgain { get; init; }
+
     /// <summary>What a claim asks for, without its binding and its data source.</summary>
     /// <param name="storageClasses">By storage class: the one to use instead.</param>
     public static JsonObject RequestOf(JsonObject claim, IReadOnlyDictionary<string, string> storageClasses)
@@ -110,6 +122,13 @@ public static class PlannedClaims
         {
             get => plan.Section<IReadOnlyList<PlannedClaim>>("claims");
             set => plan.SetSection("claims", value);
+        }
+
+        /// <summary>By a node of another cluster that the objects name: the node that takes its place. Null if there is none.</summary>
+        public IReadOnlyDictionary<string, string>? NodeNames
+        {
+            get => plan.Section<IReadOnlyDictionary<string, string>>("nodeNames");
+            set => plan.SetSection("nodeNames", value);
         }
     }
 }

@@ -17,6 +17,9 @@ public sealed record ResolvedRequest
     /// <summary>The time that the user or Dr has chosen for the captured data; null for the newest state, and for that of a point.</summary>
     public DateTimeOffset? Time { get; init; }
 
+    /// <summary>When the point's cluster was replaced; null if it was not. What was stored since belongs to its successor.</summary>
+    public DateTimeOffset? ReplacedAt { get; init; }
+
     /// <summary>By source: until when changes after the point are stored. Empty if a moment was requested.</summary>
     public IReadOnlyDictionary<string, DateTimeOffset> NewerChanges { get; init; } =
         new Dictionary<string, DateTimeOffset>();

@@ -19,6 +19,16 @@ public sealed record Rollback(string Namespace, string? Release = null)
 
     public bool WithFiles { get; init; } = true;
 
+    /// <summary>Null unless the application keeps its objects, and gets only its files and the Secrets that belong to them.</summary>
+    public DataRequest? Data { get; init; }
+
+    /// <summary>The cluster of a run with <see cref="Data"/>, and of its undo. Null if it is the one that was backed up.</summary>
+    public string? ClusterUid { get; init; }
+
+    /// <summary>Continues the word "cannot".</summary>
+    [JsonIgnore]
+    public string Action => Data is null ? $"roll back {this}" : $"restore the data of {this}";
+
     /// <summary>The user has suspended the controllers whose state Dr cannot read.</summary>
     public bool AreControllersSuspended { get; init; }
 
@@ -30,6 +40,14 @@ public sealed record Rollback(string Namespace, string? Release = null)
 
     /// <param name="state">The options that name it.</param>
     public string CommandFor(string? state) => string.Join(' ', [$"dr-restore rollback {this} {state}", .. Options]);
+
+    /// <summary>The command that gives its namespace only the data of a state.</summary>
+    /// <param name="state">The options that name it; null for the newest.</param>
+    public string DataCommandFor(string? state) => Command(Namespace, $"--data-only {state}".Trim(), Options);
+
+    /// <summary>The command that restores a whole namespace.</summary>
+    public static string Command(string space, string? state, IEnumerable<string> options) =>
+        string.Join(' ', [$"dr-restore restore namespace/{space} {state}".Trim(), .. options]);
 
     public override string ToString() =>
         IsOfNamespace

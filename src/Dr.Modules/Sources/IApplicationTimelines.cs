@@ -38,6 +38,12 @@ public interface IApplicationTimelines
     /// <summary>What a moment needs: the backup of each claim.</summary>
     Task<ResolvedState> ResolveAsync(StateQuery query, CancellationToken cancellationToken);
 
+    /// <summary>The applications that had files in a replaced cluster, and have not got them back.</summary>
+    Task<IReadOnlyList<AwaitedApplication>> ListAwaitedAsync(
+        CatalogListing listing,
+        CancellationToken cancellationToken
+    );
+
     /// <summary>What must be kept under a policy, and why.</summary>
     Task<ApplicationNeeds> FindNeedsAsync(
         RetentionPolicy policy,
@@ -52,6 +58,10 @@ public interface IApplicationTimelines
     /// <summary>When the newest backup of any application was completed; null if there is none.</summary>
     Task<DateTimeOffset?> FindLastCaptureAsync(CancellationToken cancellationToken);
 }
+
+/// <param name="Cluster">The replaced cluster that has its files.</param>
+/// <param name="HasLaterBackup">It has had claims in a later cluster too.</param>
+public sealed record AwaitedApplication(string Name, ClusterLife Cluster, bool HasLaterBackup);
 
 public sealed record OverviewQuery(CatalogListing Listing, RetentionPolicy Policy, DateTimeOffset Now)
 {

@@ -14,6 +14,9 @@ public sealed record ItemRequest(ILookup<string, string> Names, IReadOnlyList<IC
     /// <summary>The name of the copy of the namespace or schema; null to restore the original.</summary>
     public string? As { get; init; }
 
+    /// <summary>The target is not the cluster that was captured. Known once the state is chosen.</summary>
+    public bool IsElsewhere { get; init; }
+
     public bool Overwrite { get; init; }
 
     /// <summary>The storage of the selected claims is lost, so each gets a new volume.</summary>

@@ -13,6 +13,8 @@ internal sealed class Consent
 
     public Consent(Command command) => command.Options.Add(_yes);
 
+    public bool IsGiven(Invocation invocation) => invocation.Value(_yes);
+
     /// <summary>Fails before planning if there is no terminal to prompt on.</summary>
     public void EnsurePossible(Invocation invocation)
     {

@@ -50,6 +50,8 @@ internal sealed class ItemArguments
         }
     }
 
+    public bool IsGiven(Invocation invocation) => invocation.Value(_what) is [_, ..];
+
     /// <summary>The items as they were typed. The names of objects are still to be completed.</summary>
     public IReadOnlyList<ItemPath> Read(Invocation invocation)
     {

@@ -70,7 +70,8 @@ internal sealed class OriginOptions
         return source is RestoreSource.FromFile file && (composition.Kind.StopsOldCluster || file.Old is not null)
             ? file with
             {
-                Stored = await composition.FindStoredRevisionsAsync(
+                Stored = await StoreRevisions.FindAsync(
+                    invocation,
                     invocation.Value(_cluster) ?? $"{inventory.Cluster}",
                     cancellationToken
                 ),

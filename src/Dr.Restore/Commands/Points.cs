@@ -9,14 +9,18 @@ namespace Dr.Restore.Commands;
 internal static class Points
 {
     /// <param name="cluster">May be null if only one cluster is configured.</param>
-    public static ConfiguredPoints Of(Invocation invocation, string? cluster)
+    /// <param name="uid">See <see cref="ConfiguredPoints.ClusterUid"/>.</param>
+    public static ConfiguredPoints Of(Invocation invocation, string? cluster, string? uid = null)
     {
         var configuration = invocation.ReadConfiguration();
-        return new ConfiguredPoints(configuration, configuration.Cluster(cluster), invocation.ProgramEnvironment);
+        return new ConfiguredPoints(configuration, configuration.Cluster(cluster), invocation.ProgramEnvironment)
+        {
+            ClusterUid = uid,
+        };
     }
 
     /// <summary>A sandbox for one point of the cluster. It is removed when the command ends.</summary>
-    /// <inheritdoc cref="Of" path="/param"/>
+    /// <param name="cluster">May be null if only one cluster is configured.</param>
     public static PointSandbox SandboxOf(Invocation invocation, string? cluster)
     {
         var configuration = invocation.ReadConfiguration();

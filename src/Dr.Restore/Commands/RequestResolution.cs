@@ -44,7 +44,7 @@ internal sealed class RequestResolution(
         var resolved = request with
         {
             Resolved = objects is null ? null : await objects.ResolveAsync(source, cancellationToken),
-            NamedState = request.Rollback is null ? request.State.OptionsFor(source) : null,
+            NamedState = request.State.OptionsFor(source),
         };
         // Claims that went with the selection need a point with their files.
         source = resolved.Parts.SequenceEqual(request.Parts)
@@ -56,13 +56,17 @@ internal sealed class RequestResolution(
         {
             // If Dr has chosen the moment, an older state is better than a refusal.
             IsExactMoment = source.Request.IsExactMoment && request.State.Moment is not null,
-            Lacking = [.. source.Request.Lacking, .. ClaimsWithoutObjects(request, source)],
+            Lacking =
+            [
+                .. source.Request.Lacking,
+                .. request.Rollback?.Data is null ? ClaimsWithoutObjects(request, source) : [],
+            ],
             // The newer changes are what a rollback takes back.
             NewerChanges = request.Rollback is null
                 ? source.Request.NewerChanges
                 : new Dictionary<string, DateTimeOffset>(),
         };
-        return (resolved, source with { Request = reach });
+        return (resolved.For(source), source with { Request = reach });
     }
 
     /// <summary>For the state that an earlier rollback has saved. The point provides only its keys and the facts of the cluster.</summary>
@@ -77,7 +81,11 @@ internal sealed class RequestResolution(
         {
             State = new(PointSelector.Latest),
             WithFiles = withFiles,
-            Rollback = request.Rollback! with { WithFiles = withFiles },
+            Rollback = request.Rollback! with
+            {
+                WithFiles = withFiles,
+                ClusterUid = earlier.Inventory.Rollback!.ClusterUid,
+            },
         };
         var source = await OpenAsync(request, null, cancellationToken) with { Request = new() };
         if (withFiles && earlier.Parts.Except(source.Holds).FirstOrDefault() is { } lacking)
@@ -91,6 +99,30 @@ internal sealed class RequestResolution(
 
         var saved = SavedObjects.Resolve(file, source) with { Images = RollbackRuns.ImagesBefore(earlier) };
         return (request with { Resolved = saved }, source);
+    }
+
+    /// <summary>Opens a point or a moment that the user has named.</summary>
+    public static async Task<RestoreSource.FromPoint> OpenNamedAsync(
+        RestoreComposition composition,
+        ClusterName cluster,
+        StateRequest state,
+        IReadOnlyList<string> parts,
+        CancellationToken cancellationToken
+    )
+    {
+        var point = state.From ?? PointSelector.Latest;
+        return (RestoreSource.FromPoint)
+            await composition.SourceAsync(
+                point,
+                null,
+                $"{cluster}",
+                cluster,
+                parts,
+                state.Moment is { } moment
+                    ? (choice, _) => choice.ChooseAsync(point, moment, parts, cancellationToken)
+                    : null,
+                cancellationToken
+            );
     }
 
     private static RestoreSource.FromPoint WithExport(RestoreSource.FromPoint source)
@@ -131,23 +163,19 @@ internal sealed class RequestResolution(
         TargetedRequest request,
         ObjectResolution? objects,
         CancellationToken cancellationToken
-    )
-    {
-        var point = request.State.From ?? PointSelector.Latest;
-        return (RestoreSource.FromPoint)
-            await composition.SourceAsync(
-                point,
-                null,
-                $"{cluster.Name}",
-                cluster.Name,
-                request.Parts,
-                request.State.Moment is { } moment
-                        ? (choice, _) => choice.ChooseAsync(point, moment, request.Parts, cancellationToken)
-                    : request.State.IsNamed ? null
-                    : (_, _) => ChooseAsync(request, objects, cancellationToken),
-                cancellationToken
-            );
-    }
+    ) =>
+        request.State.IsNamed
+            ? await OpenNamedAsync(composition, cluster.Name, request.State, request.Parts, cancellationToken)
+            : (RestoreSource.FromPoint)
+                await composition.SourceAsync(
+                    PointSelector.Latest,
+                    null,
+                    $"{cluster.Name}",
+                    cluster.Name,
+                    request.Parts,
+                    (_, _) => ChooseAsync(request, objects, cancellationToken),
+                    cancellationToken
+                );
 
     private async Task<RestoreSource.FromPoint> ChooseAsync(
         TargetedRequest request,

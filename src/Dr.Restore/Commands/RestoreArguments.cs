@@ -11,6 +11,8 @@ namespace Dr.Restore.Commands;
 /// <summary>Arguments and options that several commands share.</summary>
 internal static class RestoreArguments
 {
+    public static TimeSpan DefaultWait { get; } = TimeSpan.FromMinutes(5);
+
     public static Argument<string> Point(ProgramEnvironment environment)
     {
         var point = new Argument<string>("POINT") { Description = PointSelector.Help, HelpName = "POINT" };
@@ -67,6 +69,12 @@ internal static class RestoreArguments
             HelpName = "CODE",
             DefaultValueFactory = _ => [],
             CustomParser = Codes,
+        };
+
+    public static Option<bool> Suspended() =>
+        new("--suspended")
+        {
+            Description = "confirm that the operators and other controllers that Dr has named are suspended",
         };
 
     public static Option<TimeSpan?> Wait() =>

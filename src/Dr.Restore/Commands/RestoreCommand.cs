@@ -3,7 +3,6 @@ using Dr.Application.Configuration;
 using Dr.Catalogs;
 using Dr.Errors;
 using Dr.History.Browsing;
-using Dr.History.Changes;
 using Dr.History.Undo;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.KubernetesApi;
@@ -18,6 +17,7 @@ internal sealed class RestoreCommand : DrCommand
     private readonly ItemArguments _what;
     private readonly MomentOptions _moment;
     private readonly Consent _consent;
+    private readonly ApplicationOptions _applications;
     private readonly Option<string> _cluster;
 
     private readonly Option<string> _from = new("--from")
@@ -83,10 +83,11 @@ internal sealed class RestoreCommand : DrCommand
             this,
             environment,
             "namespace/NAME, KIND/NAME, KIND/NAMESPACE/NAME, kind=KIND, label=KEY=VALUE, mysql:SCHEMA or mysql:SCHEMA.TABLE",
-            ArgumentArity.OneOrMore
+            ArgumentArity.ZeroOrMore
         );
         Options.Add(_from);
         _moment = new MomentOptions(this);
+        _applications = new ApplicationOptions(this);
         Array.ForEach<Option>(
             [
                 _beforeDeletion,
@@ -120,6 +121,7 @@ internal sealed class RestoreCommand : DrCommand
                 "put a Deployment back as it was ten minutes ago"
             ),
             new("dr-restore restore namespace/shop --as shop-clone", "restore a clone beside the original"),
+            new("dr-restore restore --all-namespaces --data-only", "give the applications of a new cluster their data"),
             new("dr-restore restore storageclass/longhorn --refill", "replace the lost volumes of a storage class"),
             new("dr-restore restore mysql:cattle.host --at 14:32", "restore a dropped table"),
         ];
@@ -142,29 +144,110 @@ internal sealed class RestoreCommand : DrCommand
         }
 
         var cluster = invocation.ReadConfiguration().Cluster(invocation.Value(_cluster));
-        using var points = Points.Of(invocation, $"{cluster.Name}");
-        var history =
-            items.Any(item => item.Part != RestoreParts.MySql) || !state.IsNamed
-                ? await Points.HistoryOfAsync(invocation, points, cancellationToken)
-                : null;
-        var options = await ReadRequestAsync(invocation, cluster, items, history, cancellationToken);
-        var request = new TargetedRequest(options, state) { WithFiles = !invocation.Value(_noFiles) };
-        using var composition = new RestoreComposition(invocation) { Kind = RestoreKind.Items };
-        // A request that cannot work is refused before the store is searched.
-        request.ToInventory(cluster.Name, invocation.Modules());
-        (request, var source) = await new RequestResolution(invocation, composition, cluster, history).ResolveAsync(
-            request,
-            cancellationToken
-        );
-        var inventory = request.ToInventory(cluster.Name, invocation.Modules());
-        var plan = await composition.PlanAsync(inventory, source, request.PartsIn(source), cancellationToken);
+        var planner = new ItemPlanner(invocation, cluster);
+        if (_applications.AreUsed(invocation))
+        {
+            return await RestoreApplicationsAsync(
+                invocation,
+                cluster,
+                state,
+                _applications.ReadNamespace(invocation, items),
+                cancellationToken
+            );
+        }
+
+        var options = await ReadRequestAsync(invocation, cluster, items, cancellationToken);
+        var request = new TargetedRequest(options, state)
+        {
+            WithFiles = !invocation.Value(_noFiles),
+            TargetUid = options.Target is null
+                ? null
+                : await TargetOptions.ReadUidAsync(options.Target, invocation.Clock, cancellationToken),
+            Repeated = [.. _target.Repeat(invocation, _cluster)],
+        };
+
+        // An application that the new cluster has had is restored as it was there.
+        var spaces = request.Items.Select(ApplicationOptions.NamespaceOf).ToList();
+        var origin = spaces.Contains(null)
+            ? null
+            : await planner.ChooseClusterAsync(
+                state,
+                request.TargetUid,
+                awaited => !awaited.HasLaterBackup && spaces.Contains(awaited.Name),
+                cancellationToken
+            );
+        return await RestoreAsync(invocation, planner, request, origin, cancellationToken);
+    }
+
+    private async Task<ErrorCode?> RestoreAsync(
+        Invocation invocation,
+        ItemPlanner planner,
+        TargetedRequest request,
+        string? origin,
+        CancellationToken cancellationToken
+    )
+    {
+        using var composition = new RestoreComposition(invocation) { Kind = RestoreKind.Items, ClusterUid = origin };
+        var (plan, source) = await planner.PlanAsync(composition, request, cancellationToken);
         return invocation.Value(_dryRun)
             ? composition.Show(plan)
             : await composition.ConfirmAndRunAsync(plan, source, _consent, cancellationToken);
     }
 
+    /// <param name="space">Null for all applications.</param>
+    private async Task<ErrorCode?> RestoreApplicationsAsync(
+        Invocation invocation,
+        ClusterOptions cluster,
+        StateRequest state,
+        string? space,
+        CancellationToken cancellationToken
+    )
+    {
+        var planner = new ItemPlanner(invocation, cluster);
+        var target = await _target.FindAsync(invocation, cancellationToken);
+        var uid = await TargetOptions.ReadUidAsync(target, invocation.Clock, cancellationToken);
+        var request = new ApplicationRequest(cluster.Name, target, uid, state)
+        {
+            Data = _applications.ReadData(invocation, invocation.Value(_overwrite)),
+            WithFiles = !invocation.Value(_noFiles),
+            AreControllersSuspended = invocation.Value(_applications.Suspended),
+            Wait = invocation.Value(_wait) ?? RestoreArguments.DefaultWait,
+            StorageClasses = TargetedRequest.ParseStorageClasses(invocation.Value(_storageClasses) ?? []),
+            Repeated = [.. _target.Repeat(invocation, _cluster, _noFiles, _applications.Suspended)],
+            SourceUid = await planner.ChooseClusterAsync(
+                state,
+                uid,
+                space is null ? null : awaited => awaited.Name == space,
+                cancellationToken
+            ),
+        };
+        request.RequireState(space);
+        return space is not null
+            ? await RestoreAsync(invocation, planner, request.For(space, cluster), request.SourceUid, cancellationToken)
+            : await new BatchRestore(invocation, RestoreComposition.RunsFolderOf(invocation)).StartAsync(
+                request,
+                invocation.Value(_dryRun) ? null : _consent,
+                cancellationToken
+            );
+    }
+
     private void RefuseConflicts(Invocation invocation, StateRequest state)
     {
+        _applications.RefuseConflicts(
+            invocation,
+            [_beforeDeletion, _as, _refill, _user],
+            [_storageClasses],
+            [_overwrite]
+        );
+        if (!_what.IsGiven(invocation) && !_applications.AreUsed(invocation))
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                "`restore` needs WHAT, or --all-namespaces",
+                "write for example `dr-restore restore namespace/shop`"
+            );
+        }
+
         if (state is { BeforeDeletion: true, IsNamed: true })
         {
             throw new DrException(
@@ -189,7 +272,6 @@ internal sealed class RestoreCommand : DrCommand
         Invocation invocation,
         ClusterOptions cluster,
         IReadOnlyList<ItemPath> items,
-        StoredHistory? history,
         CancellationToken cancellationToken
     )
     {
@@ -208,7 +290,9 @@ internal sealed class RestoreCommand : DrCommand
             : null;
         if (target is not null)
         {
-            items = [.. items.Select(item => _what.Complete(invocation, item, target.Namespace, history!.Types))];
+            using var points = Points.Of(invocation, $"{cluster.Name}");
+            var history = await Points.HistoryOfAsync(invocation, points, cancellationToken);
+            items = [.. items.Select(item => _what.Complete(invocation, item, target.Namespace, history.Types))];
             items = invocation.Value(_refill)
                 ? await ClassClaims.ExpandAsync(items, target, invocation.Clock, cancellationToken)
                 : items;
@@ -220,7 +304,7 @@ internal sealed class RestoreCommand : DrCommand
             As = invocation.Value(_as),
             Overwrite = invocation.Value(_overwrite),
             Refill = invocation.Value(_refill),
-            Wait = invocation.Value(_wait) ?? TimeSpan.FromMinutes(5),
+            Wait = invocation.Value(_wait) ?? RestoreArguments.DefaultWait,
             StorageClasses = TargetedRequest.ParseStorageClasses(invocation.Value(_storageClasses) ?? []),
             DatabaseAccount = invocation.Value(_user) is { } user ? (user, invocation.PathOf(_password)) : null,
         };

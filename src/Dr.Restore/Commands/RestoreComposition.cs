@@ -10,7 +10,6 @@ using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Measurements;
 using Dr.Modules.Restores;
 using Dr.Modules.Sources;
-using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Restore.Views;
@@ -27,9 +26,6 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
     /// <summary>Opens a point with the changes that are to be replayed on it.</summary>
     public delegate Task<RestoreSource.FromPoint> AtMoment(MomentChoice choice, ConfiguredPoints points);
 
-    // The cluster is down meanwhile, and the store may have been lost with it.
-    private static readonly TimeSpan s_storeTimeout = TimeSpan.FromSeconds(30);
-
     private readonly InputFile _input = new(() => Path.Combine(StateFolderPath(invocation), "unpacked"));
     private PointSandbox? _sandbox;
     private IObjectStore? _store;
@@ -38,6 +34,9 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
     public bool IsPreview { get; init; }
 
     public RestoreKind Kind { get; init; } = RestoreKind.Rebuild;
+
+    /// <inheritdoc cref="ConfiguredPoints.ClusterUid"/>
+    public string? ClusterUid { get; init; }
 
     /// <summary>Preflight findings that must not block the restore.</summary>
     public IReadOnlyList<string> Accepted { get; init; } = [];
@@ -91,14 +90,42 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         return await RestoreAsync(restoring => restoring.RunAsync(plan, source, cancellationToken));
     }
 
+    /// <summary>Runs or resumes a restore, and shows its progress.</summary>
+    public Task<RestoreReport> ExecuteAsync(Func<ClusterRestore, Task<RestoreReport>> restore) =>
+        _input.KeepDuringAsync(() => invocation.WithProgressAsync(progress => restore(Restoring(progress))));
+
+    /// <summary>The source of a run that an earlier process has planned.</summary>
+    /// <param name="cluster">The point's cluster, if the user gave one.</param>
+    public async Task<RestoreSource> SourceOfAsync(
+        RestorePlan plan,
+        string? cluster,
+        CancellationToken cancellationToken
+    ) =>
+        plan.Origin.Replaced is { } members
+            ? new RestoreSource.FromMembers(members.Split(','))
+            : await SourceAsync(
+                plan.Origin.Point?.ToString(),
+                plan.Origin.File,
+                cluster,
+                plan.Inventory.Cluster,
+                plan.Parts,
+                plan.Origin.At is null
+                    ? null
+                    : async (choice, points) =>
+                        await choice.RepeatAsync(
+                            await points.OpenAsync($"{plan.Origin.Point}", cancellationToken),
+                            plan.Origin,
+                            cancellationToken
+                        ),
+                cancellationToken
+            );
+
     /// <summary>Runs the restore, prints the report, and returns its outcome.</summary>
     public async Task<ErrorCode?> RestoreAsync(Func<ClusterRestore, Task<RestoreReport>> restore)
     {
         try
         {
-            var report = await _input.KeepDuringAsync(() =>
-                invocation.WithProgressAsync(progress => restore(Restoring(progress)))
-            );
+            var report = await ExecuteAsync(restore);
             invocation.Write(report, console => RestoreText.Write(console, report, invocation.Modules()));
             return report.Outcome;
         }
@@ -116,7 +143,9 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
     /// <summary>Where snapshots of surviving members are kept.</summary>
     public string SurvivorsFolder => Path.Combine(StateFolderPath(invocation), "survivors");
 
-    public string RunsFolder => Path.Combine(StateFolderPath(invocation), "runs");
+    public string RunsFolder => RunsFolderOf(invocation);
+
+    public static string RunsFolderOf(Invocation invocation) => Path.Combine(StateFolderPath(invocation), "runs");
 
     /// <param name="point">The point as the user typed it; null if a file was given.</param>
     /// <param name="file">A file written by standard tools; null if a point was given.</param>
@@ -143,27 +172,6 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
                 "give a point (`latest`), a snapshot or dump with --from-file FILE, or use the surviving members with --from-survivors"
             ),
         };
-
-    /// <summary>Does not fail, because a restore from a snapshot needs neither the store nor dr.yaml.</summary>
-    public async Task<StoredRevisions> FindStoredRevisionsAsync(string cluster, CancellationToken cancellationToken)
-    {
-        using var timeout = new CancellationTokenSource(s_storeTimeout, invocation.Clock);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        try
-        {
-            using var points = Points.Of(invocation, cluster);
-            return await StoredEtcd.ReadAsync(points, either.Token).WaitAsync(either.Token);
-        }
-        catch (DrException exception) when (!either.IsCancellationRequested)
-        {
-            return new StoredRevisions([], exception.Message);
-        }
-        catch (Exception exception)
-            when (exception is DrException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
-        {
-            return new StoredRevisions([], $"the store did not respond within {s_storeTimeout.TotalSeconds:0} s");
-        }
-    }
 
     public void Dispose()
     {
@@ -196,7 +204,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         var configuration = invocation.ReadConfiguration();
         var isTarget = configuration.Clusters.Any(known => known.Name == target);
         var name = cluster ?? (isTarget ? target.ToString() : null);
-        var points = Points.Of(invocation, name);
+        var points = Points.Of(invocation, name, ClusterUid);
         var sandbox = SandboxOf(name);
         try
         {
@@ -216,8 +224,11 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
                     Catalog = points.Catalog,
                     Request = source.Request with
                     {
+                        ReplacedAt = points.Life?.ReplacedAt,
                         NewerCopies =
-                            text is PointSelector.Latest or PointSelector.LatestProven && !source.Request.IsExactMoment
+                            text is PointSelector.Latest or PointSelector.LatestProven
+                            && points.Life is null
+                            && !source.Request.IsExactMoment
                                 ? await NewerCopies.FindAsync(invocation, points, needed, cancellationToken)
                                 : [],
                     },

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
-using Dr.Modules.Restores;
 using Dr.Recovery;
 
 namespace Dr.Restore.Commands;
@@ -44,6 +43,11 @@ internal sealed class ResumeCommand : DrCommand
     {
         using var composition = new RestoreComposition(invocation);
         var run = RunId.Parse(invocation.Required(_run));
+        if (Batch.Find(composition.RunsFolder, run) is { } batch)
+        {
+            return await new BatchRestore(invocation, composition.RunsFolder).ResumeAsync(batch, cancellationToken);
+        }
+
         return await composition.RestoreAsync(async restoring =>
         {
             if (invocation.Value(_inventory) is not null)
@@ -52,24 +56,7 @@ internal sealed class ResumeCommand : DrCommand
             }
 
             var plan = restoring.Find(run);
-            var source = plan.Origin.Replaced is { } members
-                ? new RestoreSource.FromMembers(members.Split(','))
-                : await composition.SourceAsync(
-                    plan.Origin.Point?.ToString(),
-                    plan.Origin.File,
-                    invocation.Value(_cluster),
-                    plan.Inventory.Cluster,
-                    plan.Parts,
-                    plan.Origin.At is null
-                        ? null
-                        : async (choice, points) =>
-                            await choice.RepeatAsync(
-                                await points.OpenAsync($"{plan.Origin.Point}", cancellationToken),
-                                plan.Origin,
-                                cancellationToken
-                            ),
-                    cancellationToken
-                );
+            var source = await composition.SourceOfAsync(plan, invocation.Value(_cluster), cancellationToken);
             return await restoring.ResumeAsync(run, source, cancellationToken);
         });
     }

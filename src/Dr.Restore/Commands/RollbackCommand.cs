@@ -4,14 +4,12 @@ using Dr.Catalogs;
 using Dr.Errors;
 using Dr.History.Undo;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Restores;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Kubernetes.Comparison;
-using Dr.Sources.Kubernetes.Rollbacks;
 
 namespace Dr.Restore.Commands;
 
@@ -40,10 +38,7 @@ internal sealed class RollbackCommand : DrCommand
     {
         Description = "leave the files of all volumes as they are",
     };
-    private readonly Option<bool> _suspended = new("--suspended")
-    {
-        Description = "confirm that the operators and other controllers that Dr has named are suspended",
-    };
+    private readonly Option<bool> _suspended = RestoreArguments.Suspended();
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "print the plan, and change nothing" };
     private readonly Option<TimeSpan?> _wait = RestoreArguments.Wait();
     private readonly TargetOptions _target = new();
@@ -95,28 +90,24 @@ internal sealed class RollbackCommand : DrCommand
             Undoes = RunId.TryParse(state.From, out var run) ? run : null,
             WithFiles = !invocation.Value(_noFiles),
             AreControllersSuspended = invocation.Value(_suspended),
-            Options = [.. RepeatedOptions(invocation)],
+            Options = [.. _target.Repeat(invocation, _cluster, _noFiles, _suspended)],
         };
         string[] selection = [$"namespace/{rollback.Namespace}"];
         var options = new ItemRequest(selection.ToLookup(_ => RestoreParts.Objects), cluster.Sources)
         {
             Target = target,
             Overwrite = true,
-            Wait = invocation.Value(_wait) ?? TimeSpan.FromMinutes(5),
+            Wait = invocation.Value(_wait) ?? RestoreArguments.DefaultWait,
         };
-        using var points = Points.Of(invocation, $"{cluster.Name}");
-        using var composition = new RestoreComposition(invocation) { Kind = RestoreKind.Items };
-        var history = await Points.HistoryOfAsync(invocation, points, cancellationToken);
-        var request = new TargetedRequest(options, state) { Rollback = rollback, WithFiles = rollback.WithFiles };
-        var resolution = new RequestResolution(invocation, composition, cluster, history);
-        (request, var source) = rollback.Undoes is null
-            ? await resolution.ResolveAsync(request, cancellationToken)
-            : await resolution.ResolveUndoAsync(request, cancellationToken);
-        RollbackRules.RequireWholeState(rollback, request.Resolved, source);
 
-        var inventory = request.ToInventory(cluster.Name, invocation.Modules());
-        var plan = await composition.PlanAsync(inventory, source, request.PartsIn(source), cancellationToken);
-        plan = RollbackRules.AddUnknownTags(RollbackRules.MatchFiles(plan));
+        using var composition = new RestoreComposition(invocation) { Kind = RestoreKind.Items };
+
+        var request = new TargetedRequest(options, state) { Rollback = rollback, WithFiles = rollback.WithFiles };
+        var (plan, source) = await new ItemPlanner(invocation, cluster).PlanAsync(
+            composition,
+            request,
+            cancellationToken
+        );
         return invocation.Value(_dryRun)
             ? composition.Show(plan)
             : await composition.ConfirmAndRunAsync(plan, source, _consent, cancellationToken);
@@ -185,23 +176,5 @@ internal sealed class RollbackCommand : DrCommand
                 "write namespace/NAME, release/NAME -n NAMESPACE or pvc/NAME -n NAMESPACE; `dr-restore restore WHAT --overwrite` sets single objects back"
             );
         }
-    }
-
-    private IEnumerable<string> RepeatedOptions(Invocation invocation)
-    {
-        (string Name, string? Value)[] named =
-        [
-            (_cluster.Name, invocation.Value(_cluster)),
-            (_target.Kubeconfig.Name, invocation.PathOf(_target.Kubeconfig)),
-            (_target.Context.Name, invocation.Value(_target.Context)),
-        ];
-        return
-        [
-            .. RescueOptions.Repeat(invocation),
-            .. named
-                .Where(option => option.Value is not null)
-                .Select(option => $"{option.Name} {SshCommandLine.QuoteIfNeeded(option.Value!)}"),
-            .. new[] { _noFiles, _suspended }.Where(invocation.Value).Select(option => option.Name),
-        ];
     }
 }

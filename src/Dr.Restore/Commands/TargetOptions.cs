@@ -1,5 +1,7 @@
 using System.CommandLine;
+using Dr.Application.Configuration;
 using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 
 namespace Dr.Restore.Commands;
@@ -28,5 +30,47 @@ internal sealed class TargetOptions
         );
         invocation.Note($"target: the context {target.Context} of {target.Kubeconfig}");
         return target;
+    }
+
+    /// <returns>Null if the account may not read it.</returns>
+    public static async Task<string?> ReadUidAsync(
+        KubectlContext target,
+        TimeProvider clock,
+        CancellationToken cancellationToken
+    )
+    {
+        using var api = await ApiClient.ConnectAsync(
+            new() { Kubeconfig = target.Kubeconfig, Context = target.Context },
+            clock,
+            cancellationToken
+        );
+        try
+        {
+            return await KubeSystem.ReadUidAsync(api, cancellationToken);
+        }
+        catch (ClusterException exception) when (exception.Kind == ClusterErrorKind.Forbidden)
+        {
+            return null;
+        }
+    }
+
+    /// <inheritdoc cref="Modules.Restores.Rollback.Options"/>
+    /// <param name="flags">Each is repeated if it is given.</param>
+    public IEnumerable<string> Repeat(Invocation invocation, Option<string> cluster, params Option<bool>[] flags)
+    {
+        (string Name, string? Value)[] named =
+        [
+            (cluster.Name, invocation.Value(cluster)),
+            (Kubeconfig.Name, invocation.PathOf(Kubeconfig)),
+            (Context.Name, invocation.Value(Context)),
+        ];
+        return
+        [
+            .. RescueOptions.Repeat(invocation),
+            .. named
+                .Where(option => option.Value is not null)
+                .Select(option => $"{option.Name} {SshCommandLine.QuoteIfNeeded(option.Value!)}"),
+            .. flags.Where(invocation.Value).Select(option => option.Name),
+        ];
     }
 }

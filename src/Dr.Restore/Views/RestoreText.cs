@@ -68,10 +68,32 @@ internal static class RestoreText
 
         if (report.Undo is { } command)
         {
-            console.Heading("To return to the state before this rollback");
+            console.Heading("To return to the state before this run");
 
             // Written without wrapping, so that it can be copied.
             console.Profile.Out.Writer.WriteLine(TerminalText.Escape(command));
+        }
+    }
+
+    /// <summary>What the user must know of one run among several.</summary>
+    public static void WriteSummary(IAnsiConsole console, RestoreReport report)
+    {
+        console.Facts(
+            ("from", ItemsText.Origin(report.Origin, report.Rows)),
+            ("run", $"{report.Run}"),
+            ("outcome", report.Headline)
+        );
+        WriteRemaining(console, report);
+        console.FindingLines([
+            .. report
+                .Findings.Where(finding =>
+                    finding.Code is Codes.Objects.Deployer or Codes.Objects.OtherTarget or Codes.Volumes.OlderFiles
+                )
+                .Except(report.Problems),
+        ]);
+        if (report.Undo is { } command)
+        {
+            console.Profile.Out.Writer.WriteLine(TerminalText.Escape($"  to undo it: {command}"));
         }
     }
 

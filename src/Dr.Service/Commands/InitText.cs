@@ -23,6 +23,18 @@ internal static class InitText
             [$"{report.Kit}. {report.Trial.Describe()}", "The earlier kit may not open the backups from now on."]
         );
         console.Findings(report.Trial.Findings);
+        if (report.NotRestored.Count > 0)
+        {
+            // Written without wrapping, so that a command can be copied.
+            console.Heading("These applications do NOT have their data yet; --all-namespaces restores several");
+            foreach (var application in report.NotRestored)
+            {
+                console.Profile.Out.Writer.WriteLine(
+                    TerminalText.Escape($"  {application.Command}    # {HumanText.Size(application.Bytes)}")
+                );
+            }
+        }
+
         List(console, "NOT PROTECTED yet. Fix these, then run this command again", report.Problems);
         List(
             console,

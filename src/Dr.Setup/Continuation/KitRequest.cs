@@ -35,4 +35,7 @@ public sealed record KitReport(
     public DiscoveredCluster? Discovered { get; init; }
 
     public bool IsServiceStarted { get; init; }
+
+    /// <summary>The applications whose data is only in the backups of a replaced cluster.</summary>
+    public IReadOnlyList<DataToRestore> NotRestored { get; init; } = [];
 }

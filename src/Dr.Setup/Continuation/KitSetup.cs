@@ -75,7 +75,48 @@ public sealed class KitSetup(
             _notes.AddRange(gaps);
         }
         var report = await FinishAsync(configuration, service, discovered?.Machines ?? [], cancellationToken);
-        return report with { Discovered = discovered?.Cluster };
+        return report with
+        {
+            Discovered = discovered?.Cluster,
+            NotRestored = await ListNotRestoredAsync(found, cluster.Name, cancellationToken),
+        };
+    }
+
+    private async Task<List<DataToRestore>> ListNotRestoredAsync(
+        DrConfiguration found,
+        ClusterName name,
+        CancellationToken cancellationToken
+    )
+    {
+        if (request.Kubeconfig is null)
+        {
+            return [];
+        }
+
+        string[] options =
+        [
+            $"--kit {SshCommandLine.QuoteIfNeeded(NewKit)}",
+            $"--kubeconfig {SshCommandLine.QuoteIfNeeded(request.Kubeconfig)}",
+            .. found.Clusters.Count > 1 ? [$"--cluster {name}"] : Array.Empty<string>(),
+        ];
+        try
+        {
+            using var points = new ConfiguredPoints(found, found.Cluster($"{name}"), environment);
+            return await DataToRestore.ListAsync(
+                points,
+                request.Kubeconfig,
+                options,
+                environment.Clock,
+                cancellationToken
+            );
+        }
+        catch (DrException exception) when (!cancellationToken.IsCancellationRequested)
+        {
+            _notes.Add(
+                $"Dr cannot say which applications lack their data: {exception.Message}. `dr-restore status` lists them after the first backup."
+            );
+            return [];
+        }
     }
 
     private DrConfiguration Parse(YamlEditor yaml) =>

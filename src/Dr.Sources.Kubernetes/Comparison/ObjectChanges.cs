@@ -98,7 +98,18 @@ public sealed class ObjectChanges(ObjectsInventory inventory)
 
     private ObjectChange Claim(JsonObject content, JsonObject spec)
     {
+        if (PlannedClaim.ClassOf(content) == "" && inventory.StorageClasses.ContainsKey(PlannedClaim.NoClass))
+        {
+            spec["storageClassName"] = "";
+        }
+
         var change = Class(spec) | ClassAnnotation(content);
+        if (change != ObjectChange.None && inventory.IsTargeted)
+        {
+            // It selects volumes of the former class.
+            spec.Remove("selector");
+        }
+
         if (inventory.Volumes != VolumeMode.Keep && spec.Remove("volumeName"))
         {
             content.ObjectAt("metadata")?.RemoveWithin("annotations", HeldClaims.ProvisionerAnnotations);
@@ -109,7 +120,8 @@ public sealed class ObjectChanges(ObjectsInventory inventory)
     }
 
     private ObjectChange Class(JsonObject spec) =>
-        spec.TextAt("storageClassName") is { } name && inventory.StorageClasses.TryGetValue(name, out var other)
+        spec.TextAt("storageClassName") is { } name
+        && inventory.StorageClasses.TryGetValue(name.Length > 0 ? name : PlannedClaim.NoClass, out var other)
             ? Set(spec, "storageClassName", other)
             : ObjectChange.None;
 

@@ -24,6 +24,9 @@ public sealed class PlannedChanges(
 
     public NamespaceMapping Mapping { get; } = new(inventory.NamespaceMapping, inventory.Clones);
 
+    /// <summary>By a node of another cluster: the one that takes its place. Null if there is none.</summary>
+    public IReadOnlyDictionary<string, string>? Nodes { get; init; }
+
     /// <summary>The Namespace objects that selected Secrets need.</summary>
     public IEnumerable<ObjectNeed> Needs =>
         _selection.SecretNamespaces.Select(space => ObjectNeed.For(new ObjectName(ApiTypes.Namespaces, null, space)));
@@ -43,6 +46,7 @@ public sealed class PlannedChanges(
     /// <returns>Its name in the target.</returns>
     public ObjectName Apply(ObjectName captured, JsonObject content)
     {
+        NodeNames.Apply(content, Nodes);
         if (IsTemplate(captured))
         {
             var claim = _templates[captured.Name].First();

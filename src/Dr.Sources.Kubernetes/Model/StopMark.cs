@@ -41,6 +41,16 @@ public static class StopMark
         };
     }
 
+    /// <summary>The merge patch that starts a stopped workload again; null if it is not stopped.</summary>
+    public static JsonObject? StartOf(ResourceType type, JsonObject live) =>
+        Read(type, live).ObjectAt("spec") is { } former
+            ? new()
+            {
+                ["metadata"] = new JsonObject { ["annotations"] = new JsonObject { [Annotation] = null } },
+                ["spec"] = former.DeepClone(),
+            }
+            : null;
+
     /// <summary>The run that has stopped a workload; null if none has, or if it was started again.</summary>
     public static string? RunOf(ResourceType type, JsonObject content) => Read(type, content).TextAt("run");
 

@@ -30,6 +30,13 @@ public sealed record ObjectsInventory
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsTargeted { get; init; }
 
+    /// <inheritdoc cref="Modules.Sources.ItemRequest.IsElsewhere"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsElsewhere { get; init; }
+
+    /// <summary>Set by the plan of <c>restore --data-only</c>. By Secret: the keys that get their stored values.</summary>
+    public IReadOnlyDictionary<string, IReadOnlyList<string>>? DataKeys { get; init; }
+
     /// <summary>Set by <c>restore</c> if it reads etcd's data. It then takes the place of the selection and of the export.</summary>
     public ResolvedObjects? Resolved { get; init; }
 

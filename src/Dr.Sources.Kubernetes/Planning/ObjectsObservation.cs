@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Dr.Sources.Kubernetes.Planning;
 
 /// <summary>The result of verifying the restored objects.</summary>
@@ -25,6 +27,10 @@ public sealed record ObjectsObservation(
 {
     /// <summary>How many Secrets have the data of the point; null unless they were asked for.</summary>
     public int? Secrets { get; init; }
+
+    /// <summary>The run has restored only data, and has written no object but its Secrets.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AreKept { get; init; }
 
     /// <summary>The first few of the objects that were read and not selected.</summary>
     public IReadOnlyList<string>? NotSelected { get; init; }

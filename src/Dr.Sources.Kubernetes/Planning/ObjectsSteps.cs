@@ -24,7 +24,7 @@ public static class ObjectsSteps
     /// <summary>The field manager that the server records for restored objects.</summary>
     public const string FieldManager = ApiWrite.FieldManager;
 
-    private const string ReadOnly = "nothing: it only reads";
+    internal const string ReadOnly = "nothing: it only reads";
 
     // It must see the pods before any files are replaced.
     private static readonly RestoreStep s_workloads = new RestoreStep(
@@ -128,7 +128,7 @@ public static class ObjectsSteps
             .BeforeBarriers(PlanBarrier.ClaimsHeld);
 
     // The hosts are released meanwhile, so an interrupted wait blocks no other run.
-    private static RestoreStep Waiting(TimeSpan limit) =>
+    internal static RestoreStep Waiting(TimeSpan limit) =>
         new RestoreStep(
             Wait,
             limit == TimeSpan.Zero

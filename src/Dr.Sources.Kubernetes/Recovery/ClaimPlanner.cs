@@ -8,7 +8,7 @@ using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.Sources.Kubernetes.Recovery;
 
-/// <summary>Decides which volume each restored claim gets in a running cluster, and frees the volumes that have survived.</summary>
+/// <summary>Decides which volume each restored claim gets in a running cluster.</summary>
 /// <param name="captured">The PersistentVolumes of the point, by name.</param>
 internal sealed class ClaimPlanner(
     ApiClient client,
@@ -18,6 +18,8 @@ internal sealed class ClaimPlanner(
     DateTimeOffset? capturedAt
 )
 {
+    public NewPlacement Placement { get; init; } = NewPlacement.None;
+
     /// <exception cref="DrException">The claim or its volume is still being deleted.</exception>
     public async Task<PlannedClaim> PlanAsync(SelectedObject claim, CancellationToken cancellationToken)
     {
@@ -26,6 +28,7 @@ internal sealed class ClaimPlanner(
         {
             Request = PlannedClaim.RequestOf(claim.Content!, inventory.StorageClasses),
             InClone = inventory.Clones?.FirstOrDefault(clone => clone.Original == claim.Captured.Namespace),
+            OldVolume = isSameCluster ? null : captured.GetValueOrDefault(original ?? ""),
         };
         var live = await client.FindAsync(claim.Name, cancellationToken);
         planned = planned with { Terminating = await FindTerminatingAsync(claim.Name, live, cancellationToken) };
@@ -49,16 +52,21 @@ internal sealed class ClaimPlanner(
             }
 
             var bound = live.TextAt("spec", "volumeName");
-            var volume = bound is null ? null : await FindVolumeAsync(client, bound, cancellationToken);
+            var volume = bound is null ? null : await SurvivingVolumes.FindAsync(client, bound, cancellationToken);
+            var former =
+                original is not null && inventory.Kind.ExaminesTarget && isSameCluster && !claim.IsCopy
+                    ? await FindFormerAsync(original, live, volume, cancellationToken)
+                    : null;
             return planned with
             {
                 Binding = ClaimBinding.Exists,
                 Volume = bound,
                 Content = volume,
-                Former =
-                    original is not null && inventory.Kind.ExaminesTarget && isSameCluster && !claim.IsCopy
-                        ? await FindFormerAsync(original, live, volume, cancellationToken)
-                        : null,
+                Former = former,
+                IsInstalledAgain =
+                    (former is not null || (inventory.IsElsewhere && bound is not null))
+                    && live.Annotation(HeldClaims.Restored) is null
+                    && live.Annotation(HeldClaims.RefilledBy) is null,
             };
         }
 
@@ -78,7 +86,8 @@ internal sealed class ClaimPlanner(
             inventory.Kind.ExaminesTarget
             && Terminations.IsTerminating(live)
             && live.TextAt("status", "phase") == "Bound"
-            && await FindVolumeAsync(client, live.TextAt("spec", "volumeName")!, cancellationToken) is { } volume
+            && await SurvivingVolumes.FindAsync(client, live.TextAt("spec", "volumeName")!, cancellationToken)
+                is { } volume
         )
         {
             await Terminations.RefuseAsync(client, ObjectName.Of(ApiTypes.Volumes, volume), volume, cancellationToken);
@@ -106,9 +115,9 @@ internal sealed class ClaimPlanner(
     )
     {
         var name = claim.IsCopy ? $"{original}-{claim.Name.Namespace}" : original;
-        if (await FindVolumeAsync(client, name, cancellationToken) is { } survivor)
+        if (await SurvivingVolumes.FindAsync(client, name, cancellationToken) is { } survivor)
         {
-            return await IsFreeForAsync(client, survivor, planned, cancellationToken)
+            return await SurvivingVolumes.IsFreeForAsync(client, survivor, planned, cancellationToken)
                 ? planned with
                 {
                     Binding = ClaimBinding.Reattach,
@@ -122,6 +131,7 @@ internal sealed class ClaimPlanner(
         // A disk outlives its PersistentVolume only if it is retained, and must not be attached to a copy or in another cluster.
         if (
             captured.GetValueOrDefault(original) is not { } template
+            || Placement.PrefersNew(template)
             || (
                 PlannedChanges.DirectoryOf(template) is null
                 && (
@@ -143,58 +153,13 @@ internal sealed class ClaimPlanner(
             Content = template.DeepClone().AsObject(),
         };
         PlannedChanges.Reserve(planned.Content, planned);
+        NodeNames.Apply(planned.Content, Placement.Nodes);
         if (claim.IsCopy)
         {
             await RefuseTakenAsync(planned, claim.Name.Namespace!, cancellationToken);
         }
 
         return planned;
-    }
-
-    /// <summary>Makes each surviving volume available to its claim alone. A released volume still has the uid of the deleted claim.</summary>
-    public static async Task ReattachAsync(
-        ApiClient client,
-        IEnumerable<PlannedClaim> claims,
-        CancellationToken cancellationToken
-    )
-    {
-        foreach (var claim in claims.Where(claim => claim.Binding == ClaimBinding.Reattach))
-        {
-            var name = NameOf(claim);
-            if (
-                await client.FindAsync(name, cancellationToken) is null
-                && await FindVolumeAsync(client, claim.Volume!, cancellationToken) is { } volume
-                && await IsFreeForAsync(client, volume, claim, cancellationToken)
-            )
-            {
-                await ReserveAsync(client, claim.Volume!, name, cancellationToken);
-            }
-        }
-    }
-
-    public static async Task ReserveAsync(
-        ApiClient client,
-        string volume,
-        ObjectName name,
-        CancellationToken cancellationToken
-    )
-    {
-        var reference = new JsonObject
-        {
-            ["namespace"] = name.Namespace,
-            ["name"] = name.Name,
-            ["uid"] = null,
-            ["resourceVersion"] = null,
-        };
-        await new ObjectWriter(client).MergeAsync(
-            new ObjectName(ApiTypes.Volumes, null, volume),
-            new JsonObject
-            {
-                ["metadata"] = new JsonObject { ["annotations"] = new JsonObject { [HeldClaims.LentBy] = null } },
-                ["spec"] = new JsonObject { ["claimRef"] = reference },
-            },
-            cancellationToken
-        );
     }
 
     /// <param name="volume">The one that the claim has now.</param>
@@ -215,7 +180,7 @@ internal sealed class ClaimPlanner(
                 : new(name, IsRetained: false)
             : claim.Annotation(HeldClaims.RefilledBy) is not null
                 ? new(name, IsRetained: false)
-                : await FindVolumeAsync(client, name, cancellationToken) is not null
+                : await SurvivingVolumes.FindAsync(client, name, cancellationToken) is not null
                     ? new(name, IsRetained: true)
                     : new(name, former.TextAt("spec", "persistentVolumeReclaimPolicy") == "Retain");
     }
@@ -255,45 +220,5 @@ internal sealed class ClaimPlanner(
         }
     }
 
-    private static async Task<bool> IsFreeForAsync(
-        ApiClient client,
-        JsonObject volume,
-        PlannedClaim claim,
-        CancellationToken cancellationToken
-    )
-    {
-        var name = ObjectName.Of(ApiTypes.Volumes, volume);
-        var owner = volume.At("spec", "claimRef");
-        if (
-            owner is not null
-            && (volume.Annotation(HeldClaims.LentBy) ?? $"{owner.TextAt("namespace")}/{owner.TextAt("name")}")
-                != claim.Name
-        )
-        {
-            return false;
-        }
-
-        await Terminations.RefuseAsync(client, name, volume, cancellationToken);
-        return
-            owner.TextAt("uid") is null
-            || volume.TextAt("spec", "persistentVolumeReclaimPolicy") == "Retain"
-            || volume.TextAt("status", "phase") == "Failed"
-            ? true
-            : throw new DrException(
-                ErrorCode.Failed,
-                $"cannot restore the claim {claim.Name} yet: the cluster is about to delete the data of its PersistentVolume {name.Name}",
-                await Terminations.PrecautionAsync(client, NameOf(claim), cancellationToken) + "run this command again"
-            );
-    }
-
-    private static Task<JsonObject?> FindVolumeAsync(
-        ApiClient client,
-        string name,
-        CancellationToken cancellationToken
-    ) => client.FindAsync(new ObjectName(ApiTypes.Volumes, null, name), cancellationToken);
-
     private static string PathOf(ObjectName claim) => $"{claim.Namespace}/{claim.Name}";
-
-    private static ObjectName NameOf(PlannedClaim claim) =>
-        new(ApiTypes.Claims, ClaimName.Of(claim.Name).Namespace, ClaimName.Of(claim.Name).Name);
 }

@@ -12,6 +12,10 @@ public static class ClaimUse
     public static bool Any(JsonObject content, IReadOnlySet<string> claims) =>
         NamesIn(content).Any(claim => claims.Contains($"{content.TextAt("metadata", "namespace")}/{claim}"));
 
+    /// <summary>Whether it names a claim of its namespace, or has a template for it.</summary>
+    public static bool Mounts(JsonObject content, string claim) =>
+        NamesAndPrefixesIn(content).Intersect(NameAndPrefixOf(claim)).Any();
+
     /// <summary>The claims that it names, and what those of its templates start with, whatever its number of replicas.</summary>
     public static IEnumerable<string> NamesAndPrefixesIn(JsonObject content) =>
         PodSpecs

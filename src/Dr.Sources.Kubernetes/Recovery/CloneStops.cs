@@ -94,9 +94,7 @@ internal sealed class CloneStops(IReadOnlyList<SelectedObject> copies, Version s
 
     // An operator may scale its StatefulSet up.
     private static bool Uses(SelectedObject item, string claim) =>
-        item.Owners.Count > 0
-            ? ClaimUse.NamesAndPrefixesIn(item.Content!).Intersect(ClaimUse.NameAndPrefixOf(claim)).Any()
-            : ClaimUse.NamesIn(item.Content!).Contains(claim);
+        item.Owners.Count > 0 ? ClaimUse.Mounts(item.Content!, claim) : ClaimUse.NamesIn(item.Content!).Contains(claim);
 
     // By default, Zalando's operator marks its objects only with a label.
     private static bool Controls(SelectedObject controller, SelectedObject item) =>

@@ -62,7 +62,7 @@ internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInven
         foreach (var copy in objects.Where(item => item.IsCopy && isSameCluster))
         {
             if (
-                s_routes.Contains(copy.Name.Type.Kind)
+                IsRoute(copy.Name.Type)
                 && types.For(copy.Captured) is { } original
                 && await client.FindAsync(original, cancellationToken) is not null
             )
@@ -91,19 +91,25 @@ internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInven
     }
 
     /// <summary>A volume without a claim, such as a host path or an NFS export, that a container mounts writable.</summary>
-    private static string? SharedVolumeOf(JsonObject content) =>
+    /// <param name="ofOtherCluster">Leaves out host paths, which the nodes of two clusters do not share.</param>
+    public static string? SharedVolumeOf(JsonObject content, bool ofOtherCluster = false) =>
         (
             from pod in PodSpecs.In(content)
             from volume in pod.Spec.ListAt("volumes")
             from source in volume!.AsObject()
-            where !s_ownVolumes.Contains(source.Key) && !source.Value.IsTrueAt("readOnly")
+            where
+                !s_ownVolumes.Contains(source.Key)
+                && !source.Value.IsTrueAt("readOnly")
+                && !(ofOtherCluster && source.Key == "hostPath")
             from container in pod.Spec.ListAt("containers").Concat(pod.Spec.ListAt("initContainers"))
             from mount in container.ListAt("volumeMounts")
             where mount.TextAt("name") == volume.TextAt("name") && !mount.IsTrueAt("readOnly")
             select $"{volume.TextAt("name")} ({source.Key})"
         ).FirstOrDefault();
 
-    private static string HostsOf(JsonObject route) =>
+    public static bool IsRoute(ResourceType type) => s_routes.Contains(type.Kind);
+
+    public static string HostsOf(JsonObject route) =>
         string.Join(
             ", ",
             route
@@ -192,7 +198,7 @@ internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInven
             );
     }
 
-    private static JsonNode? ExternalAddress(JsonObject service) =>
+    public static JsonNode? ExternalAddress(JsonObject service) =>
         service.At("spec", "loadBalancerIP")
         ?? service.At("spec", "externalIPs")
         ?? service.At("metadata", "annotations", PlannedChanges.ExternalName);

@@ -98,7 +98,7 @@ internal sealed class KeepVolumesAction(TargetCluster target) : IStepAction
 
         if (live.TextAt("status", "phase") != "Bound")
         {
-            await ClaimPlanner.ReserveAsync(client, VolumeOf(claim).Name, name, cancellationToken);
+            await SurvivingVolumes.ReserveAsync(client, VolumeOf(claim).Name, name, cancellationToken);
         }
 
         if (live is null)

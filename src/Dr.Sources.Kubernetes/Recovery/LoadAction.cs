@@ -28,7 +28,7 @@ internal sealed class LoadAction(TargetCluster target, ReplacedObjects replaced,
             Omitted = stops.Omitted,
             Status = decoded is null ? null : new(client, types, decoded, target.Inventory),
         };
-        await ClaimPlanner.ReattachAsync(client, context.Plan.Claims ?? [], cancellationToken);
+        await SurvivingVolumes.ReattachAsync(client, context.Plan.Claims ?? [], cancellationToken);
         var primaries = new ClusterPrimaries(client, types, staged, context.Plan);
         await progress.OnceAsync("primaries", name => primaries.WriteAsync(name, cancellationToken));
         foreach (var wave in staged.Waves)

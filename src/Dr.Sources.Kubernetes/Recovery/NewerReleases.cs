@@ -11,6 +11,9 @@ namespace Dr.Sources.Kubernetes.Recovery;
 /// <param name="namedState">The option that names the restored state; null if Dr has chosen it.</param>
 internal sealed class NewerReleases(ApiClient client, string? namedState)
 {
+    /// <summary>The target is another cluster, where a release of the same name may be another installation.</summary>
+    public bool IsElsewhere { get; init; }
+
     public async Task<List<Finding>> FindAsync(DecodedObjects decoded, CancellationToken cancellationToken)
     {
         var findings = new List<Finding>();
@@ -30,6 +33,26 @@ internal sealed class NewerReleases(ApiClient client, string? namedState)
                     .Select(RevisionOf)
                     .DefaultIfEmpty()
                     .Max();
+                if (
+                    IsElsewhere
+                    && newest > 0
+                    && !await HasStoredAsync(
+                        decoded,
+                        live.Where(other => HelmRecord.Of(other)?.Release == release),
+                        cancellationToken
+                    )
+                )
+                {
+                    findings.Add(
+                        new(
+                            Severity.Critical,
+                            Codes.Objects.NewerRelease,
+                            $"release {release}",
+                            "is installed in this cluster, and Helm cannot use the records of two installations"
+                        )
+                    );
+                }
+
                 findings.AddRange(
                     newest > RevisionOf(record)
                         ? [Newer(records.Key, record.Label("name")!, RevisionOf(record), newest)]
@@ -39,6 +62,27 @@ internal sealed class NewerReleases(ApiClient client, string? namedState)
         }
 
         return findings;
+    }
+
+    // If so, an earlier restore has written them.
+    private async Task<bool> HasStoredAsync(
+        DecodedObjects decoded,
+        IEnumerable<JsonObject> records,
+        CancellationToken cancellationToken
+    )
+    {
+        foreach (var name in records.Select(record => ObjectName.Of(ApiTypes.Secrets, record)))
+        {
+            if (
+                decoded.Find(name) is { } stored
+                && JsonNode.DeepEquals(stored["data"], (await client.FindAsync(name, cancellationToken)).At("data"))
+            )
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private static int RevisionOf(JsonObject record) =>

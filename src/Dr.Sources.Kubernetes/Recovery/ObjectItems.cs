@@ -245,15 +245,19 @@ internal static class ObjectItems
                         "some are left as they were, or were refused"
                     )
                 ),
+            .. Failed(report),
+        ];
+    }
+
+    /// <summary>The rows for what the run has found to be missing, or not ready.</summary>
+    public static IEnumerable<RestoreItem> Failed(RestoreReport report) =>
+        [
             .. report
                 .OutcomeFindings.Where(finding => s_notRestored.Contains(finding.Code))
-                .Select(finding =>
-                    new RestoreItem(Part, finding.Subject).AtBest(ItemState.NotRestored, finding.Message)
-                ),
+                .Select(finding => NotRestored(finding.Subject, finding.Message)),
             .. report.Objects?.Workloads?.NotReady.Select(workload =>
                 NotRestored(workload.Name, $"it is not ready: {workload.Reason}")
             )
                 ?? [],
         ];
-    }
 }

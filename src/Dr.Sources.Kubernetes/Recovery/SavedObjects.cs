@@ -32,6 +32,11 @@ public static class SavedObjects
         return [.. resolved.Objects.Select(item => ObjectWriter.Bytes(saved[item.Version]))];
     }
 
+    /// <summary>The objects of the application that a run has saved.</summary>
+    internal static List<ServedObject> ReadAll(string folder, RestoreSource source) =>
+        ReadLines(FileIn(folder), (RestoreSource.FromPoint)source)
+            .ConvertAll(line => new ServedObject(line.Version.ToName(), line.Content));
+
     internal static Task WriteAsync(
         ReplacedData files,
         RecoveryPointId point,

@@ -154,13 +154,14 @@ internal sealed class SelectedObjects(ObjectsInventory inventory, DecodedObjects
         _usedClaims.UnionWith(
             ClaimUse.NamesIn(content).Select(claim => new ObjectName(ApiTypes.Claims, name.Namespace, claim))
         );
-        var isNeeded = mapped != name || name.Type == ApiTypes.Claims || name.Type == ApiTypes.Services;
+        var isNeeded =
+            inventory.IsElsewhere || mapped != name || name.Type == ApiTypes.Claims || name.Type == ApiTypes.Services;
         All.Add(new SelectedObject(name, mapped, isNeeded ? content : null) { Owners = owners });
     }
 }
 
 /// <param name="Name">In the target.</param>
-/// <param name="Content">As captured. Null unless it is a claim, a Service or a copy.</param>
+/// <param name="Content">As captured. Null unless it is a claim, a Service or a copy, or the target is another cluster.</param>
 internal sealed record SelectedObject(ObjectName Captured, ObjectName Name, JsonObject? Content)
 {
     public IReadOnlyList<OwnerReference> Owners { get; init; } = [];

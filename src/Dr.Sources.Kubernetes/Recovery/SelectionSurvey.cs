@@ -3,7 +3,6 @@ using Dr.Findings;
 using Dr.Infrastructure.FileSystem;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Restores;
-using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Model;
@@ -12,13 +11,18 @@ using Dr.Sources.Kubernetes.Planning;
 namespace Dr.Sources.Kubernetes.Recovery;
 
 /// <summary>Resolves a selection against the source and the target, for the plan. Changes nothing.</summary>
-internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, RestoreSetup setup)
+/// <param name="clusterUid">See <see cref="TargetSurvey.ClusterUid"/>.</param>
+internal sealed class SelectionSurvey(
+    RestoreSource source,
+    ApiClient client,
+    RestoreSetup setup,
+    string? clusterUid = null
+)
 {
-    private readonly List<Finding> _notices = [];
-    private readonly TargetSurvey _target = new(client, source, setup.Clock);
+    private readonly TargetSurvey _target = new(client, source, setup.Clock) { ClusterUid = clusterUid };
 
-    // Never shortened, because each has the command for one workload.
-    private List<Finding> _ofClones = [];
+    private List<RestoreItem> _lacking = [];
+    private readonly List<Finding> _notices = [];
 
     /// <inheritdoc cref="Collisions.Leaving"/>
     public IReadOnlyList<ObjectName> Leaving { get; init; } = [];
@@ -32,9 +36,7 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
         CancellationToken cancellationToken
     )
     {
-        var known = source is RestoreSource.FromPoint point
-            ? ObjectsFacts.Of(point.Point.Manifest)!.Types.Select(type => type.ToResource()).ToList()
-            : [.. facts.Types.Select(type => type.ToResource())];
+        var known = KnownTypes(facts);
         var inventory = plan.Inventory.RequiredObjects;
         inventory = inventory with
         {
@@ -42,7 +44,7 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
         };
         inventory = await _target.WithoutPresentAsync(inventory, cancellationToken);
         var decoded = await DecodedObjects.ReadAsync(source, inventory, cancellationToken);
-        var selected = await ReadAsync(inventory, decoded, cancellationToken);
+        (inventory, var selected) = await ReadAsync(inventory, decoded, cancellationToken);
         var obstacle = await AddSecretsAsync(inventory, decoded, selected, cancellationToken);
         if (selected.All.Count == 0 && selected.Unmatched.Count > 0)
         {
@@ -53,6 +55,13 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
         }
 
         inventory = await WithClonesAsync(inventory, selected, cancellationToken);
+        var comparison = new TargetComparison(client, source, _target, selected, decoded)
+        {
+            Leaving = Leaving,
+            Lacking = _lacking,
+        };
+        (plan, inventory) = await comparison.PlaceAsync(plan, inventory, cancellationToken);
+
         var selection = Summarize(inventory, selected, obstacle);
         _notices.AddRange(inventory.Resolved?.Findings ?? []);
         _notices.AddRange(selected.Unmatched.Select(Unmatched));
@@ -60,36 +69,49 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
             inventory is { Kind.ExaminesTarget: true } or { NamespaceMapping: not null } or { Volumes: VolumeMode.Fill }
         )
         {
-            (selection, var claims) = await CompareAsync(inventory, decoded, selected, selection, cancellationToken);
+            (selection, var claims) = await comparison.RunAsync(inventory, selection, cancellationToken);
             plan = plan with { Claims = claims };
         }
 
         if (inventory.Kind.ChangesOnlySelection)
         {
-            var types = selected
-                .All.Select(item => item.Name.Type.Name)
-                .Concat(selection.Added.Select(name => name.Split(' ')[0]))
-                .ToHashSet();
-            facts = facts with { Types = [.. facts.Types.Where(type => types.Contains(type.Type))] };
-            inventory = inventory with
-            {
-                WithSecrets =
-                    selection.Secrets > 0
-                    || (
-                        decoded?.Secrets.Any()
-                        ?? (
-                            obstacle is null && selected.RefersToSecrets && await CanReadSecretsAsync(cancellationToken)
-                        )
-                    ),
-            };
+            facts = OnlySelected(facts, selected, selection);
+            var refersToSecrets = obstacle is null && selected.RefersToSecrets;
+            var withSecrets =
+                selection.Secrets > 0
+                || (decoded?.Secrets.Any() ?? (refersToSecrets && await CanReadSecretsAsync(cancellationToken)));
+            inventory = inventory with { WithSecrets = withSecrets };
         }
 
         plan = plan with
         {
             Inventory = plan.Inventory with { Objects = inventory },
-            Notices = [.. plan.Notices, .. FindingList.Shorten(_notices), .. _ofClones],
+            Notices =
+            [
+                .. plan.Notices,
+                .. FindingList.Shorten([.. _notices, .. comparison.Notices]),
+                .. comparison.OfClones,
+            ],
         };
         return ObjectsPlanner.Add(plan, facts, target, selection);
+    }
+
+    private List<ResourceType> KnownTypes(ObjectsSourceFacts facts) =>
+        source is RestoreSource.FromPoint point
+            ? [.. ObjectsFacts.Of(point.Point.Manifest)!.Types.Select(type => type.ToResource())]
+            : [.. facts.Types.Select(type => type.ToResource())];
+
+    private static ObjectsSourceFacts OnlySelected(
+        ObjectsSourceFacts facts,
+        SelectedObjects selected,
+        SelectionPlan selection
+    )
+    {
+        var types = selected
+            .All.Select(item => item.Name.Type.Name)
+            .Concat(selection.Added.Select(name => name.Split(' ')[0]))
+            .ToHashSet();
+        return facts with { Types = [.. facts.Types.Where(type => types.Contains(type.Type))] };
     }
 
     private async Task<ObjectsInventory> WithClonesAsync(
@@ -110,13 +132,12 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
             }
             : inventory;
 
-    private async Task<SelectedObjects> ReadAsync(
+    private async Task<(ObjectsInventory, SelectedObjects)> ReadAsync(
         ObjectsInventory inventory,
         DecodedObjects? decoded,
         CancellationToken cancellationToken
     )
     {
-        var selected = new SelectedObjects(inventory, decoded);
         var outside = RecordedObjects.OutsideEtcd(source, inventory.Resolved);
         var isEmpty = inventory.Resolved?.Objects.Count == 0;
         using var tar =
@@ -131,13 +152,30 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
         var archive = (tar?.Path ?? (source as RestoreSource.FromArchive)?.Path) is { } path
             ? new ObjectArchive(path)
             : null;
+        var spaces = inventory
+            .Select.Where(entry => entry.StartsWith("namespace/", StringComparison.Ordinal) && !entry.Contains(','))
+            .Select(entry => entry.Split('/')[1]);
+        if (decoded is null && inventory is { IsElsewhere: true, NamespaceMapping: null })
+        {
+            var (types, _) = await _target.ReadAsync(cancellationToken);
+            (var entries, _lacking) = await OutsideNeeds.FindInExportAsync(
+                client,
+                types,
+                archive!,
+                spaces.ToHashSet(),
+                cancellationToken
+            );
+            inventory = inventory with { Select = [.. inventory.Select, .. entries] };
+        }
+
+        var selected = new SelectedObjects(inventory, decoded);
         selected.Read(RecordedObjects.Read(decoded, archive, outside), cancellationToken);
         if (isEmpty)
         {
             selected.AddOthers(archive!);
         }
 
-        return selected;
+        return (inventory, selected);
     }
 
     /// <returns>Why Secrets that may be selected cannot be read, if the restore is to continue without them.</returns>
@@ -193,69 +231,6 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
         }
     }
 
-    private async Task<(SelectionPlan, IReadOnlyList<PlannedClaim>)> CompareAsync(
-        ObjectsInventory inventory,
-        DecodedObjects? decoded,
-        SelectedObjects selected,
-        SelectionPlan selection,
-        CancellationToken cancellationToken
-    )
-    {
-        var (types, isSameCluster) = await _target.ReadAsync(cancellationToken);
-        if (inventory.Kind.ExaminesTarget)
-        {
-            selection = await _target.AddMissingAsync(inventory, decoded, selected.All, selection, cancellationToken);
-            if (
-                await ClaimsLeftOut.FindAsync(client, inventory, selected, source.CapturedAt, cancellationToken)
-                is [_, ..] rows
-            )
-            {
-                selection = selection with { Later = [.. selection.Later ?? [], .. rows] };
-            }
-
-            _notices.AddRange(_target.Findings);
-            _notices.AddRange(isSameCluster ? [] : [OtherCluster()]);
-            _notices.AddRange(
-                selection.Missing is [] && inventory is { Existing: ExistingMode.Keep, Volumes: VolumeMode.Keep }
-                    ? [NothingMissing()]
-                    : []
-            );
-        }
-
-        var collisions = new Collisions(client, types, inventory, isSameCluster) { Leaving = Leaving };
-        selection = await collisions.AddAsync(selection, selected.All, cancellationToken);
-        _notices.AddRange(collisions.Findings);
-        if (inventory.Clones is not null)
-        {
-            var clones = new CloneSurvey(client, inventory, selected);
-            selection = await clones.AddAsync(selection, cancellationToken);
-            _ofClones = clones.Findings;
-        }
-
-        var planner = new ClaimPlanner(
-            client,
-            inventory,
-            selected.Volumes,
-            isSameCluster,
-            source.Origin.At ?? source.CapturedAt
-        );
-        var claims = new List<PlannedClaim>();
-        foreach (var claim in selected.All.Where(item => item.Name.Type == ApiTypes.Claims))
-        {
-            var planned = await planner.PlanAsync(claim, cancellationToken);
-            claims.Add(selected.ClaimUsers.AddTo(planned, claim, name => selection.Writes(name, inventory)));
-        }
-
-        return (
-            selection with
-            {
-                Objects = selection.Objects - selection.Colliding.Count,
-                Missing = selection.Missing?.Except(selection.Colliding).ToList(),
-            },
-            claims
-        );
-    }
-
     private static Finding Unmatched(string selector) =>
         new(
             Severity.Warning,
@@ -263,24 +238,6 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
             selector,
             "this selector matches no object that can be restored; the other selectors do",
             "check its spelling; `dr-restore ls POINT objects` lists the objects"
-        );
-
-    private Finding OtherCluster() =>
-        new(
-            Severity.Notice,
-            Codes.Objects.OtherTarget,
-            ClusterErrorMap.Name(client.Server),
-            "is NOT the cluster that was captured",
-            "if that is not intended, choose the cluster with --context or --kubeconfig"
-        );
-
-    private static Finding NothingMissing() =>
-        new(
-            Severity.Notice,
-            Codes.Objects.NothingMissing,
-            RestoreParts.Objects,
-            "all selected objects of this state exist, so none is created",
-            "to get deleted objects back, add --before-deletion, or --at with a time from `dr-restore history`"
         );
 
     private static SelectionPlan Summarize(ObjectsInventory inventory, SelectedObjects selected, DrException? obstacle)

@@ -24,7 +24,10 @@ internal sealed class StageAction(TargetCluster target, RestoreSource source) : 
         File.Delete(StagedObjects.ExistingIn(folder));
         var writer = new StagedObjectsWriter(target.Inventory)
         {
-            Changes = new(target.Inventory, context.Plan.RequiredObjects.Selection, context.Plan.Claims),
+            Changes = new(target.Inventory, context.Plan.RequiredObjects.Selection, context.Plan.Claims)
+            {
+                Nodes = context.Plan.NodeNames,
+            },
             Decoded = decoded,
             OutsideEtcd = outside,
         };

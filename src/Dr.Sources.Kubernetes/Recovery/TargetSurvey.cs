@@ -21,10 +21,13 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source, TimeP
 
     public List<Finding> Findings { get; } = [];
 
+    /// <summary>The cluster that the objects are from; null for that of the point.</summary>
+    public string? ClusterUid { get; init; }
+
     public async Task<(TypeMatch Types, bool IsSameCluster)> ReadAsync(CancellationToken cancellationToken) =>
         _cluster ??= (
             await TargetCluster.DiscoverAsync(client, cancellationToken),
-            RecordedObjects.StoredFacts(source)?.ClusterUid is not { } uid
+            (ClusterUid ?? RecordedObjects.StoredFacts(source)?.ClusterUid) is not { } uid
                 || uid == await KubeSystem.ReadUidAsync(client, cancellationToken)
         );
 
@@ -53,26 +56,30 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source, TimeP
         );
         var kept = new List<ResolvedObject>();
         var missing = new HashSet<string>();
+        var lacking = new List<LostObject>();
         foreach (var item in resolved.Objects)
         {
             var isMissing = Found(item.Version.ToName()) is null;
 
             // A StatefulSet that still exists may have lost a claim, and would replace it with an empty one.
             var isNeeded = item.Version.ToName().Type == ApiTypes.Claims || missing.Overlaps(item.NeededBy ?? []);
-            if (item.NeededBy is null || (isSameCluster && isMissing && isNeeded))
+            if (
+                item.NeededBy is not null
+                && isMissing
+                && !isSameCluster
+                && !OutsideNeeds.IsPortable(item.Version.ToName())
+            )
+            {
+                lacking.AddRange(OutsideNeeds.LossesOf(item.Version));
+            }
+            else if (item.NeededBy is null || (isMissing && (isSameCluster ? isNeeded : inventory.IsElsewhere)))
             {
                 kept.Add(item);
                 missing.UnionWith(isMissing ? [item.Version.Key] : []);
             }
         }
 
-        // A claim that exists is never replaced unless it is selected.
-        var replaced =
-            from item in resolved.Objects
-            where isSameCluster && item.Volume is not null
-            let name = item.Version.ToName()
-            where Found(name) is { } live && live.TextAt("spec", "volumeName") != item.Volume
-            select new LostObject(item.Version, $"{name}", LossKind.Changed, ClaimsLeftOut.Replaced(name));
+        var replaced = isSameCluster ? FindReplacedClaims(resolved) : [];
         var restored = kept.Select(item => item.Version.Key).ToHashSet();
         var losses = resolved.Losses.Where(loss =>
             loss.Kind == LossKind.Unreadable
@@ -82,7 +89,10 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source, TimeP
                 && StillApplies(loss)
             )
         );
-        return inventory with { Resolved = resolved with { Objects = kept, Losses = [.. losses, .. replaced] } };
+        return inventory with
+        {
+            Resolved = resolved with { Objects = kept, Losses = [.. losses, .. replaced, .. lacking] },
+        };
     }
 
     /// <param name="decoded">Null unless the request was resolved.</param>
@@ -116,7 +126,10 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source, TimeP
         if (decoded is not null && inventory.NamespaceMapping is null)
         {
             Findings.AddRange(
-                await new NewerReleases(client, inventory.NamedState).FindAsync(decoded, cancellationToken)
+                await new NewerReleases(client, inventory.NamedState) { IsElsewhere = inventory.IsElsewhere }.FindAsync(
+                    decoded,
+                    cancellationToken
+                )
             );
         }
 
@@ -130,6 +143,7 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source, TimeP
             .Where(name => Found(name) is null || Terminations.IsTerminating(Found(name)))
             .Select(name => $"{name}")
             .ToList();
+        Findings.AddRange(inventory.IsElsewhere ? definitions[false].Select(OutsideNeeds.WithoutController) : []);
         var related = inventory.Resolved?.Objects.Where(item => item.Role is ObjectRole.Related or ObjectRole.Needed);
         return selection with
         {
@@ -167,6 +181,14 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source, TimeP
 
         Findings.AddRange(await Terminations.CheckUsedClaimsAsync(client, existing, cancellationToken));
     }
+
+    // A claim that exists is never replaced unless it is selected.
+    private IEnumerable<LostObject> FindReplacedClaims(ResolvedObjects resolved) =>
+        from item in resolved.Objects
+        where item.Volume is not null
+        let name = item.Version.ToName()
+        where Found(name) is { } live && live.TextAt("spec", "volumeName") != item.Volume
+        select new LostObject(item.Version, $"{name}", LossKind.Changed, ClaimsLeftOut.Replaced(name));
 
     private bool StillApplies(LostObject loss)
     {

@@ -36,7 +36,7 @@ internal sealed class WorkloadsAction(TargetCluster target) : IStepAction
     }
 
     // The plan of the files has listed all pods already, so the account may do that.
-    private async Task<List<string>> ReadRunningAsync(StepContext context, CancellationToken cancellationToken)
+    public async Task<List<string>> ReadRunningAsync(StepContext context, CancellationToken cancellationToken)
     {
         var claims = context.Plan.Claims?.Where(claim => claim.HasFiles).Select(claim => claim.Name).ToHashSet() ?? [];
         var running = new List<string>();

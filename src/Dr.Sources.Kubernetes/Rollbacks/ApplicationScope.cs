@@ -49,8 +49,7 @@ internal sealed class ApplicationScope(Rollback request)
                 && (item.Name.Namespace, item.Name.Name) == (request.Namespace, request.Claim);
 
     private bool Uses(ServedObject item, string claim) =>
-        item.Name.Namespace == request.Namespace
-        && ClaimUse.NamesAndPrefixesIn(item.Content).Intersect(ClaimUse.NameAndPrefixOf(claim)).Any();
+        item.Name.Namespace == request.Namespace && ClaimUse.Mounts(item.Content, claim);
 
     /// <summary>Whether Helm has written it for the release. A hook does not have Helm's annotations.</summary>
     private bool IsOfRelease(ServedObject item) =>

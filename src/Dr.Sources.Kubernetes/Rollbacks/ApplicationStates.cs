@@ -38,6 +38,19 @@ internal sealed record ApplicationStates(
         Inventory inventory,
         RestoreSource source,
         CancellationToken cancellationToken
+    ) =>
+        await (
+            inventory.Rollback!.Data is null
+                ? ReadBothAsync(client, types, inventory, source, cancellationToken)
+                : ReadPresentAsync(client, types, inventory, source, cancellationToken)
+        );
+
+    private static async Task<ApplicationStates> ReadBothAsync(
+        ApiClient client,
+        TypeMatch types,
+        Inventory inventory,
+        RestoreSource source,
+        CancellationToken cancellationToken
     )
     {
         var resolved = inventory.RequiredObjects.Resolved!;
@@ -95,6 +108,33 @@ internal sealed record ApplicationStates(
         // A claim that only the mistake has mounted has the data of another application.
         bool IsBorrowed(ServedObject item) =>
             item.Name.Type == ApiTypes.Claims && !scope.IsNamed(item) && decoded.Has(item.Name);
+    }
+
+    /// <summary>For a run that restores only data: it starts the present workloads again, and changes only values of Secrets.</summary>
+    private static async Task<ApplicationStates> ReadPresentAsync(
+        ApiClient client,
+        TypeMatch types,
+        Inventory inventory,
+        RestoreSource source,
+        CancellationToken cancellationToken
+    )
+    {
+        var listed = await ListAsync(client, types, inventory.Rollback!.Namespace, [], source, cancellationToken);
+        listed.RemoveAll(item =>
+            RecordedObjects.StoredFacts(source)!.StoredElsewhere.Contains(item.Name.Type.ApiVersion)
+        );
+        var started = listed.Where(item => StopMark.AppliesTo(item.Name.Type) || ApplicationPods.IsUnfinished(item));
+        var secrets = await DataValues.ReadAsync(source, inventory, cancellationToken);
+        var changed = listed
+            .Where(item => secrets.Changes(item.Name))
+            .Select(item => item with { Content = secrets.Into(item.Name, item.Content) });
+        return new(started.Concat(changed).ToDictionary(item => item.Key), listed.ToDictionary(item => item.Key), [])
+        {
+            Listed = listed,
+            Outside = new Dictionary<string, ServedObject>(),
+            AggregatedApis = [],
+            Resolved = new([]),
+        };
     }
 
     /// <summary>The record of the last revision of each Helm release.</summary>

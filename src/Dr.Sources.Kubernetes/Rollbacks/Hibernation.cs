@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Recovery;
@@ -15,6 +16,10 @@ internal static class Hibernation
 
     public static bool IsOn(ServedObject item) =>
         AppliesTo(item.Name.Type) && item.Content.Annotation(Annotation) == "on";
+
+    /// <summary>The merge patch that ends it.</summary>
+    public static JsonObject End() =>
+        new() { ["metadata"] = new JsonObject { ["annotations"] = new JsonObject { [Annotation] = null } } };
 
     public static string Command(string? space, string cluster, string state) =>
         $"`kubectl -n {space} annotate --overwrite clusters.{Group}/{cluster} {Annotation}={state}`";

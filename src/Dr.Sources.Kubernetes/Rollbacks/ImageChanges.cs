@@ -67,7 +67,7 @@ public static class ImageChanges
     private static bool Uses(WorkloadVersion version, ObjectName claim) =>
         version.Content is not null
         && version.Name.Namespace == claim.Namespace
-        && ClaimUse.NamesAndPrefixesIn(version.Content).Intersect(ClaimUse.NameAndPrefixOf(claim.Name)).Any();
+        && ClaimUse.Mounts(version.Content, claim.Name);
 
     private static IEnumerable<string?> ImagesOf(JsonObject? workload) =>
         ImagesIn(workload.At("spec", "template", "spec"));

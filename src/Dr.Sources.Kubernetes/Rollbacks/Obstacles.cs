@@ -11,7 +11,7 @@ internal sealed class Obstacles(Rollback request)
     private readonly List<Obstacle> _all = [];
 
     public static DrException Refusal(Rollback request, string why, string hint) =>
-        new(ErrorCode.Failed, $"cannot roll back {request}: {why}", hint);
+        new(ErrorCode.Failed, $"cannot {request.Action}: {why}", hint);
 
     public void Add(string why, string hint) => _all.Add(new(why, hint));
 

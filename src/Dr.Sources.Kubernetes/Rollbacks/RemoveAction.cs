@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.LiveCluster.Workloads;
@@ -43,14 +42,7 @@ internal sealed class RemoveAction(TargetCluster target, ReplacedObjects replace
     {
         var changes = RollbackChanges.Of(context);
         using var client = await target.ConnectAsync(cancellationToken);
-        if ((await StopAction.ReadPodsAsync(client, context, cancellationToken)).Own is [var (pod, _), ..])
-        {
-            throw new DrException(
-                ErrorCode.Failed,
-                $"{pod.Key} was started while the application was stopped",
-                "suspend the controller that has started it"
-            );
-        }
+        await StopAction.RequireStoppedAsync(client, context, cancellationToken);
 
         await UnlinkAsync(client, changes, cancellationToken);
         var deleted = 0;

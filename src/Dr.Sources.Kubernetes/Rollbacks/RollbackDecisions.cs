@@ -52,7 +52,6 @@ internal static class RollbackDecisions
     /// <summary>Those that depend on whether the files are stored.</summary>
     public static IEnumerable<Decision> Of(RestorePlan plan)
     {
-        var request = plan.Inventory.Rollback!;
         var removed = RollbackChanges
             .Of(plan)
             .Removed.ExceptBy(UnstoredClaims(plan).Select(row => row.Name), item => $"{item}");
@@ -65,13 +64,16 @@ internal static class RollbackDecisions
                 "is NOT set back, so other code may start on the data",
                 $"it {tag.Message}; point the tag at the former first"
             ),
-            new(
-                "to undo it",
-                request.UndoOf(plan.Run),
-                $"the run saves the present objects{(request.WithFiles ? " and files" : "")} before it changes them"
-            ),
+            Undo(plan),
         ];
     }
+
+    public static Decision Undo(RestorePlan plan) =>
+        new(
+            "to undo it",
+            plan.Inventory.Rollback!.UndoOf(plan.Run),
+            $"the run saves the present objects{(plan.Inventory.Rollback!.WithFiles ? " and files" : "")} before it changes them"
+        );
 
     /// <param name="ofRestore">The items that a restore of the same objects has.</param>
     public static IEnumerable<RestoreItem> Items(RestorePlan plan, IEnumerable<RestoreItem> ofRestore)
@@ -131,7 +133,7 @@ internal static class RollbackDecisions
     private static bool IsScratch(JsonNode? volume) => (volume.At("emptyDir") ?? volume.At("ephemeral")) is not null;
 
     // All are named, because the user confirms them.
-    private static IEnumerable<Decision> Listing(string what, string noun, IEnumerable<LiveObject> objects) =>
+    public static IEnumerable<Decision> Listing(string what, string noun, IEnumerable<LiveObject> objects) =>
         objects.ToList() is [_, ..] all ? [new(what, HumanText.Count(all.Count, noun), string.Join(", ", all))] : [];
 
     private static IEnumerable<Decision> Releases(ApplicationStates states)

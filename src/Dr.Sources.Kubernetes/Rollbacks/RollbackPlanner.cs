@@ -19,13 +19,21 @@ internal sealed class RollbackPlanner(ApiClient client, RestoreSource source, Re
     )
     {
         var request = plan.Inventory.Rollback!;
-        var (types, isSameCluster) = await new TargetSurvey(client, source, setup.Clock).ReadAsync(cancellationToken);
+        var (types, isSameCluster) = await new TargetSurvey(client, source, setup.Clock)
+        {
+            ClusterUid = request.ClusterUid,
+        }.ReadAsync(cancellationToken);
         if (!isSameCluster)
         {
             throw Obstacles.Refusal(
                 request,
-                $"{target.Server} is not the cluster that was backed up",
+                $"{target.Server} is not the cluster {(request.Undoes is { } run ? $"of {run}" : "that was backed up")}",
                 "choose the cluster with --context or --kubeconfig"
+                    + (
+                        request.Undoes is null
+                            ? $"; to give the application in this one its data, run `{request.DataCommandFor(plan.Inventory.RequiredObjects.NamedState)}`"
+                            : ""
+                    )
             );
         }
 
@@ -38,9 +46,10 @@ internal sealed class RollbackPlanner(ApiClient client, RestoreSource source, Re
         var inventory = plan.Inventory.RequiredObjects with
         {
             Resolved = states.Resolved,
+            NamedState = null,
             Rehearse = RehearsalMode.None,
         };
-        var survey = new SelectionSurvey(source, client, setup)
+        var survey = new SelectionSurvey(source, client, setup, request.ClusterUid)
         {
             Leaving = [.. changes.Deleted.Select(item => item.ToName())],
         };

@@ -23,7 +23,7 @@ internal static class RollbackSteps
         step.Id switch
         {
             ObjectsSteps.Rehearse => [step with { Title = "skip the dry run, which the plan has made" }],
-            ObjectsSteps.Workloads => [step, .. Stopping(undo)],
+            ObjectsSteps.Workloads => [step, .. Stopping(undo), Removing(undo)],
             ObjectsSteps.Claims => [step with { After = [ObjectsSteps.Rehearse], Needs = [PlanBarrier.Claimed] }],
             ObjectsSteps.Secrets or ObjectsSteps.Types => [step with { After = [.. step.After, Remove], Undo = undo }],
             ObjectsSteps.Load =>
@@ -48,7 +48,8 @@ internal static class RollbackSteps
             _ => [step],
         };
 
-    private static IEnumerable<RestoreStep> Stopping(string undo) =>
+    /// <summary>The steps that save and stop an application.</summary>
+    public static IEnumerable<RestoreStep> Stopping(string undo) =>
         [
             new RestoreStep(
                 Save,
@@ -57,9 +58,11 @@ internal static class RollbackSteps
                 "nothing to undo: the application still runs"
             ).AfterBarriers(PlanBarrier.Claimed, PlanBarrier.Staged, PlanBarrier.ClaimsHeld),
             new RestoreStep(Stop, "stop the workloads", [Save], undo).BeforeBarriers(PlanBarrier.ServicesStopped),
-            new RestoreStep(Remove, "delete the objects that were created later", [Stop], undo).AfterBarriers(
-                PlanBarrier.PresentStored,
-                PlanBarrier.StateRestored
-            ),
         ];
+
+    private static RestoreStep Removing(string undo) =>
+        new RestoreStep(Remove, "delete the objects that were created later", [Stop], undo).AfterBarriers(
+            PlanBarrier.PresentStored,
+            PlanBarrier.StateRestored
+        );
 }

@@ -61,7 +61,13 @@ internal sealed class RollbackSurvey(ApiClient client, TypeMatch types, Applicat
             Running = running,
             RunningAgain = running.FindAll(run => images.Contains(run.Image)),
             Left = [.. trial.Left, .. kept],
-            Doubts = [.. PendingReleases(), .. OperatorPods(pods), .. Hibernated(), .. AggregatedApis(source)],
+            Doubts =
+            [
+                .. PendingReleases(),
+                .. OperatorPods(pods),
+                .. Hibernated(),
+                .. _request.Data is null ? AggregatedApis(source) : [],
+            ],
         };
         await trial.TryStopsAsync(changes, plan.Run, cancellationToken);
         _obstacles.ThrowIfAny();

@@ -32,8 +32,8 @@ internal sealed class StopAction(TargetCluster target) : IStepAction
         )
         {
             throw new LeaseHeldException(
-                $"cannot roll back {plan.Inventory.Rollback}: the rollback {other} has stopped {name}, and has not ended",
-                $"finish it with `dr-restore resume {other}`, or undo it with `--from {other}`; if its machine is lost, remove the annotation {StopMark.Annotation} from the workloads"
+                $"cannot {plan.Inventory.Rollback!.Action}: the run {other} has stopped {name}, and has not ended",
+                $"finish it with `dr-restore resume {other}`, or undo it with `{plan.Inventory.Rollback!.CommandFor($"--from {other}")}`; if its machine is lost, remove the annotation {StopMark.Annotation} from the workloads"
             );
         }
     }
@@ -76,6 +76,23 @@ internal sealed class StopAction(TargetCluster target) : IStepAction
             new StoppedGenerations(generations),
             []
         );
+    }
+
+    /// <exception cref="DrException">A pod was started after the stop.</exception>
+    public static async Task RequireStoppedAsync(
+        ApiClient client,
+        StepContext context,
+        CancellationToken cancellationToken
+    )
+    {
+        if ((await ReadPodsAsync(client, context, cancellationToken)).Own is [var (pod, _), ..])
+        {
+            throw new DrException(
+                ErrorCode.Failed,
+                $"{pod.Key} was started while the application was stopped",
+                "suspend the controller that has started it"
+            );
+        }
     }
 
     public static Task<ApplicationPods> ReadPodsAsync(

@@ -125,7 +125,12 @@ internal sealed class ApplicationRow(ApplicationTimeline timeline, OverviewQuery
             return null;
         }
         var last = _lives.Ended().Find(life => life.Cluster == cluster)?.Last ?? timeline.LastBackupsOf(cluster)[0];
-        var step = HowToRestore(claims[0].Name, last, timeline.LastPointOf(cluster));
+        // With several of them, the command must say which.
+        var state =
+            timeline.Replaced.Count(other => other.IsAwaited) > 1
+                ? $" --from {cluster.LastPoint} --at {RestoreMoment.Now}"
+                : "";
+        var step = $"`dr-restore restore namespace/{timeline.Name} --data-only{state}`, and take a backup";
         var names = string.Join(", ", claims.Select(snapshot => ClaimName.Of(snapshot.Name).Name));
         return new(
             Severity.Warning,
@@ -134,19 +139,6 @@ internal sealed class ApplicationRow(ApplicationTimeline timeline, OverviewQuery
             $"the cluster was replaced, and the files that {timeline.Name} had in the old one at {HumanText.Time(last.Moment)} have not been restored: {names}",
             $"if they are to replace its present files, run {step}. If no data of that cluster is needed any more, run `dr-service release {timeline.Points[0].Point.Cluster} {cluster.LastPoint} --replaced-cluster`"
         );
-    }
-
-    private static string HowToRestore(string claim, Backup last, PointBackup? point)
-    {
-        if (last is not CaptureBackup capture)
-        {
-            return $"`dr-restore restore pvc/{claim} --from {((PointBackup)last).Id} --overwrite` for each claim, and take a backup";
-        }
-        var time = RestoreMoment.Text(capture.Time);
-        // Only a point has the object of a claim, which `restore` needs.
-        return point?.Snapshots.Any(snapshot => snapshot.Name == claim) == true
-            ? $"`dr-restore restore pvc/{claim} --at {time} --overwrite` for each claim, and take a backup"
-            : $"`dr-restore get latest volumes:{claim} --at {time}` for each claim, and unpack that archive in its volume";
     }
 
     private StoredApplication WithCapture(StoredApplication inPoint, PointBackup newest)

@@ -145,6 +145,39 @@ internal sealed class StoredTimelines(
         ).Compose();
     }
 
+    public async Task<IReadOnlyList<AwaitedApplication>> ListAwaitedAsync(
+        CatalogListing listing,
+        CancellationToken cancellationToken
+    )
+    {
+        var clusters = listing.Replaced.Where(cluster => cluster.IsAwaited).ToList();
+        var timelines = clusters.Count == 0 ? [] : await Reader(null).ReadAsync(listing, Wanted, cancellationToken);
+        return
+        [
+            .. from timeline in timelines
+            from cluster in clusters
+            where new ClaimLives(timeline).NotRestoredOf(cluster).Count > 0
+            select new AwaitedApplication(
+                timeline.Name,
+                cluster,
+                timeline.Points.Any(point =>
+                    point.Id > cluster.LastPoint && point.Snapshots.Any(snapshot => !snapshot.IsStale)
+                )
+            ),
+        ];
+
+        // The newest capture, and the last one of each replaced cluster.
+        IEnumerable<CaptureBackup> Wanted(ApplicationTimeline timeline) =>
+            clusters
+                .SelectMany(cluster =>
+                    timeline
+                        .Captures.Where(capture => !capture.HasFailed && capture.CompletedAt < cluster.ReplacedAt)
+                        .SkipWhile(capture => capture.IsRead && capture.ClusterUid != cluster.Uid)
+                        .Take(1)
+                )
+                .Concat(timeline.Captures.Take(1));
+    }
+
     public async Task<ApplicationNeeds> FindNeedsAsync(
         RetentionPolicy policy,
         CatalogListing listing,

@@ -39,6 +39,9 @@ internal abstract class DatabaseEngine
     /// <summary>Null unless it can be restored to any moment.</summary>
     public virtual IEngineLog? Log => null;
 
+    /// <summary>Whether a server of one version opens the files that another has left after a clean stop. Most open older ones.</summary>
+    public virtual bool Opens(Version server, Version files) => server >= files;
+
     /// <summary>The databases that some files of a volume show. Pure.</summary>
     /// <param name="files">Those that the markers and signatures of all engines have selected.</param>
     public abstract IEnumerable<FoundDatabase> Recognize(FileSamples files);

@@ -38,6 +38,9 @@ public sealed record VolumeSnapshot
     /// <summary>For a restore: the password from its capture, encrypted with age, if the point has another. Otherwise null.</summary>
     public string? SealedPassword { get; init; }
 
+    /// <summary>For an undo: the directory on this machine that is the store of its repository. Null for the store of the point.</summary>
+    public string? LocalStore { get; init; }
+
     /// <summary>For a restore: it is from a later capture, and the point does not know its claim.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsOfNewClaim { get; init; }

@@ -16,6 +16,21 @@ internal sealed class IndexWatch(SegmentReader segments, TimeProvider clock)
     /// <summary>Within this time, a running service has stored a commit.</summary>
     public TimeSpan Timeout => TimeSpan.FromSeconds(3 * Newest?.Index?.EverySeconds ?? 0) + s_grace;
 
+    /// <summary>Takes the last index that was written by a time in place of the newest.</summary>
+    public async Task ReadUntilAsync(DateTimeOffset time, CancellationToken cancellationToken)
+    {
+        var chains = await segments.OutlineAsync(StreamIndex.Source, cancellationToken);
+        if (chains.LastOrDefault(chain => chain.Id.Time <= time) is { } chain)
+        {
+            var later = await segments.SeekAsync(chain, header => header.WrittenAt > time, cancellationToken);
+            Newest = await segments.FirstIntactAsync(
+                chain,
+                later is null ? chain.Numbers.Reverse() : [later.Number - 1],
+                cancellationToken
+            );
+        }
+    }
+
     /// <summary>Waits while a running service has not stored some logs up to a time. All calls share one <see cref="Timeout"/>.</summary>
     /// <param name="time">Null to read the index without waiting.</param>
     /// <returns>Whether they have reached it.</returns>

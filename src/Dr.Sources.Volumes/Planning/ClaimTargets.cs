@@ -139,6 +139,20 @@ internal static class ClaimTargets
         }
 
         var node = cluster.NodeOf(volume, snapshot.Node) ?? snapshot.Node;
+        if (
+            claim is { Binding: ClaimBinding.Create, OldVolume: not null }
+            && !volume.HasAffinity
+            && !cluster.Nodes.ContainsKey(node)
+        )
+        {
+            // The volume allows any node of the new cluster.
+            node = cluster
+                .Nodes.Where(other => NodeRules.IsUsable(other.Value))
+                .OrderBy(other => NodeRules.OwnTaintsOf(other.Value).Any())
+                .Select(other => other.Key)
+                .FirstOrDefault(node);
+        }
+
         return cluster.Nodes.ContainsKey(node)
             ? new VolumeTarget(snapshot, volume.Volume, volume.Path, node, node) { Claim = claim.Name }
             : throw new DrException(

@@ -1,5 +1,6 @@
 using Dr.Findings;
 using Dr.Recovery;
+using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Planning;
 
@@ -12,8 +13,12 @@ internal static class DatabaseLimits
         var databases = plan
             .RequiredVolumes.Databases.Where(database => restored.Contains(database.First.Name))
             .ToList();
+        var shared = databases.Where(database => plan.Inventory.RequiredVolumes.IsElsewhere).SelectMany(SharedWithOld);
         var notices = databases.Where(database => database.Log?.HasOlderSettings == true).Select(OlderSettings);
-        return plan.With([.. databases.SelectMany(DecisionsOf)], []) with { Notices = [.. plan.Notices, .. notices] };
+        return plan.With([.. databases.SelectMany(DecisionsOf), .. shared], []) with
+        {
+            Notices = [.. plan.Notices, .. notices],
+        };
     }
 
     // They are not findings, because the recovery determines what the restored state really has.
@@ -33,6 +38,25 @@ internal static class DatabaseLimits
                 $"archive of {database.Name}",
                 "needs a new base backup afterwards",
                 "its backups since the restored state belong to the abandoned timeline"
+            );
+        }
+    }
+
+    private static IEnumerable<Decision> SharedWithOld(PlannedDatabase database)
+    {
+        var member = database.First.Member;
+        string?[] ties =
+        [
+            member.Archives == true ? "its archive" : null,
+            member.Traits?.Contains(DatabaseTrait.Subscriptions) == true ? "the slots of its subscriptions" : null,
+            member.Traits?.Contains(DatabaseTrait.RemoteAccess) == true ? "the servers of its remote tables" : null,
+        ];
+        if (ties.OfType<string>().ToList() is [_, ..] shared)
+        {
+            yield return new(
+                $"both copies of {database.Name} would write to",
+                string.Join(", ", shared),
+                "if the old cluster still runs; stop it, or block this one's way there"
             );
         }
     }

@@ -69,7 +69,7 @@ internal static class LogDecisions
                 $"they last agreed at {RestoreMoment.Text(moment)}; for that state, use {(moment < source.Point.CompletedAt ? ofPoint : $"`--at {RestoreMoment.Text(moment)}`")}";
         }
 
-        var alone = plan.Inventory.Rollback is { Claim: null }
+        var alone = plan.Inventory.Rollback is { Claim: null, Data: null }
             ? $". To keep the present files, roll back only pvc/{database.First.Claim}"
             : "";
         return new Finding(

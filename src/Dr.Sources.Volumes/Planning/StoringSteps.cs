@@ -98,7 +98,7 @@ internal static class StoringSteps
             );
         }
 
-        return [.. steps, LastBackup(volumes)];
+        return plan.Inventory.RequiredVolumes.StoresInRun ? steps : [.. steps, LastBackup(volumes)];
     }
 
     private static RestoreStep Store() =>
@@ -120,15 +120,26 @@ internal static class StoringSteps
         var kept = plan.Claims!.Where(claim =>
             claim is { Binding: ClaimBinding.Exists, Volume: not null, HasFiles: false }
         );
-        var why = plan.Inventory.Rollback!.Undoes is { } undone
-            ? $"{undone} has replaced none"
-            : "dr.yaml does not protect it";
+        var why =
+            plan.Inventory.Rollback!.Undoes is { } undone ? $"{undone} has replaced none"
+            : plan.Inventory.Rollback!.Data is null ? "dr.yaml does not protect it"
+            : "the restored state has none";
         return
         [
             .. volumes.Destinations().Select(target => DecisionOf(plan, target.Snapshot)),
             .. kept.Select(claim => new Decision($"volume {claim.Name}", "KEEPS its present files", why)),
             .. volumes.Databases.Select(VolumesPlanner.DecisionOf),
             WriteDecisions.Downtime(volumes),
+            .. plan.Inventory.RequiredVolumes.StoresInRun
+                ?
+                [
+                    new Decision(
+                        "present files",
+                        $"are stored on this machine, in runs/{plan.Run}",
+                        "it does not back up this cluster, so the store is only read"
+                    ),
+                ]
+                : Array.Empty<Decision>(),
         ];
     }
 

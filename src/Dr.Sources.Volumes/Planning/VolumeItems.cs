@@ -178,7 +178,7 @@ internal static class VolumeItems
 
     // The user may want the lost files, and not know that the newest backup lacks them. A rollback names its moment.
     private static RestoreItem WithLoss(RestorePlan plan, VolumeSnapshot snapshot, RestoreItem item) =>
-        plan.Inventory.Rollback is null && snapshot.Life is { Loss: { } loss } life
+        plan.Inventory.Rollback is null or { Data: not null } && snapshot.Life is { Loss: { } loss } life
             ? item.AtBest(
                 ItemState.NotChecked,
                 $"a backup of {HumanText.Time(life.Since)} found that it {loss.What}; for its earlier files, run `{loss.Command}`"

@@ -24,6 +24,14 @@ public sealed record VolumesInventory
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool KeepsFiles { get; init; }
 
+    /// <inheritdoc cref="Modules.Sources.ItemRequest.IsElsewhere"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsElsewhere { get; init; }
+
+    /// <summary>Set by the plan: the files that the run replaces go into its own folder, and not into the store.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool StoresInRun { get; init; }
+
     /// <summary>The entries of <c>--select</c>; empty for all volumes.</summary>
     public IReadOnlyList<string> Select { get; init; } = [];
 

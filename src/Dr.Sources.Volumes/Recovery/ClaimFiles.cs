@@ -58,29 +58,46 @@ internal sealed class ClaimFiles(VolumeTools tools, TargetApi api)
             hosts.Add(await HostOfAsync(node, inventory, cluster, cancellationToken));
         }
 
-        var unpinned = found.Where(pair =>
-            pair.Claim is { Binding: ClaimBinding.Create, Content: { } content }
-            && new ClusterVolume(content) is { Path: not null, HasAffinity: false }
-            && cluster.Nodes.Count > 1
-        );
         plan = plan with
         {
-            Inventory = plan.Inventory with { Hosts = hosts },
+            Inventory = plan.Inventory with
+            {
+                Hosts = hosts,
+                Volumes = inventory with { Nodes = plan.NodeNames ?? inventory.Nodes },
+            },
             Claims =
             [
                 .. claims.Select(claim =>
                     claim with
                     {
                         HasFiles = found.Exists(pair => pair.Claim == claim),
-                        IsHeld = volumes.Fills.Any(fill =>
-                            fill.Claim == claim.Name && fill.Mode is FillMode.NewClaim or FillMode.RetainedStorage
-                        ),
+                        IsHeld = IsHeld(claim, volumes),
                     }
                 ),
             ],
         };
-        return (plan, volumes with { Warnings = [.. unpinned.Select(pair => Unpinned(pair.Snapshot))] });
+        return (plan, volumes with { Warnings = [.. FindUnpinned(found, volumes, cluster)] });
     }
+
+    private static bool IsHeld(PlannedClaim claim, VolumesRestorePlan volumes) =>
+        volumes.Fills.Any(fill =>
+            fill.Claim == claim.Name && fill.Mode is FillMode.NewClaim or FillMode.RetainedStorage
+        );
+
+    private static IEnumerable<Finding> FindUnpinned(
+        IEnumerable<(PlannedClaim Claim, VolumeSnapshot Snapshot)> found,
+        VolumesRestorePlan volumes,
+        ClusterStorage cluster
+    ) =>
+        from pair in found
+        where
+            pair.Claim is { Binding: ClaimBinding.Create, Content: { } content }
+            && new ClusterVolume(content) is { Path: not null, HasAffinity: false }
+            && cluster.Nodes.Count > 1
+        select Unpinned(
+            pair.Snapshot,
+            volumes.Targets.FirstOrDefault(target => target.Snapshot == pair.Snapshot)?.Node
+        );
 
     private async Task RequireProvisionersAsync(
         VolumesRestorePlan volumes,
@@ -125,12 +142,12 @@ internal sealed class ClaimFiles(VolumeTools tools, TargetApi api)
         }
     }
 
-    public static Finding Unpinned(VolumeSnapshot snapshot) =>
+    public static Finding Unpinned(VolumeSnapshot snapshot, string? node = null) =>
         new(
             Severity.Warning,
             Codes.Volumes.NotPinned,
             snapshot.Name,
-            $"has no node affinity, so a pod finds the restored files only on one node, probably {snapshot.Node}",
+            $"has no node affinity, so a pod finds the restored files only on one node, probably {node ?? snapshot.Node}",
             "check on which node its pod runs, unless all nodes share that directory"
         );
 }

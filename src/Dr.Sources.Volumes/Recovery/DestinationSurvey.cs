@@ -1,10 +1,13 @@
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Restic;
+using k8s.Models;
 
 namespace Dr.Sources.Volumes.Recovery;
 
@@ -24,6 +27,30 @@ internal sealed class DestinationSurvey(VolumeTools tools, RestoreSource.FromPoi
         {
             throw first;
         }
+    }
+
+    /// <summary>For the volumes that no pod has mounted, and that can therefore not be measured.</summary>
+    /// <exception cref="DrException">The files of one are larger than its claim.</exception>
+    public static void RequireCapacity(IEnumerable<VolumeDestination> volumes, ClusterStorage cluster)
+    {
+        foreach (var volume in volumes.Where(volume => volume is { Found: null }))
+        {
+            var claim = cluster.Claims.GetValueOrDefault(volume.Claim);
+            var size =
+                claim.TextAt("status", "capacity", "storage")
+                ?? claim.TextAt("spec", "resources", "requests", "storage");
+            if (size is not null && new ResourceQuantity(size).ToDecimal() < volume.Snapshot.Bytes && !IsOwn(volume))
+            {
+                throw new DrException(
+                    ErrorCode.Failed,
+                    $"cannot restore {volume.Claim}: its files have {HumanText.Size(volume.Snapshot.Bytes)}, and its claim has {size}",
+                    "enlarge the claim"
+                );
+            }
+        }
+
+        // It has held these files, so its file system compresses them, or has no limit.
+        bool IsOwn(VolumeDestination volume) => cluster.Volumes.Any(other => other.Uid == volume.Snapshot.Uid);
     }
 
     /// <returns>The volumes whose files the run replaces.</returns>

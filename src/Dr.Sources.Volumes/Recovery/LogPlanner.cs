@@ -14,6 +14,9 @@ internal sealed class LogPlanner
     // The logs of a cluster are stored at different times.
     private static readonly TimeSpan s_toleratedLag = TimeSpan.FromMinutes(2);
 
+    // The last index may follow the last changes of etcd by one interval.
+    private static readonly TimeSpan s_lastIndex = TimeSpan.FromSeconds(30);
+
     private readonly RestoreSource.FromPoint _source;
     private readonly StoredLogs _logs;
     private readonly IndexWatch _index;
@@ -34,6 +37,12 @@ internal sealed class LogPlanner
     private DateTimeOffset? Time => _source.Request.Time;
 
     private bool IsExact => _source.Request.IsExactMoment;
+
+    /// <summary>For the last state of a replaced cluster: when its service had written its last index. Otherwise null.</summary>
+    private DateTimeOffset? EndOfCluster =>
+        Time is null && _source.Request.ReplacedAt is { } replaced
+            ? new[] { replaced, _source.At + s_lastIndex }.Min()
+            : null;
 
     private bool IsOptional => _isRebuild && !IsExact;
 
@@ -75,7 +84,11 @@ internal sealed class LogPlanner
     private async Task<List<StoredChain>> ListAsync(List<StoredServer> group, CancellationToken cancellationToken)
     {
         var stream = group[0].Stream;
-        await _index.AwaitAsync(end => end.Stream == stream, Time, cancellationToken);
+        await (
+            EndOfCluster is { } last
+                ? _index.ReadUntilAsync(last, cancellationToken)
+                : _index.AwaitAsync(end => end.Stream == stream, Time, cancellationToken)
+        );
         var chains = await StoredChain.ListAsync(_logs.Segments, stream, _index.Newest?.Index, cancellationToken);
         if (
             _index.Newest?.Index?.Find(stream) is { Chain: { } id } end
@@ -90,6 +103,7 @@ internal sealed class LogPlanner
         }
 
         _timelines[stream] = chains.Max(chain => (long?)chain.Facts.Timeline);
+        chains.RemoveAll(chain => chain.Facts.Since > _source.Request.ReplacedAt);
         var claims = group.ConvertAll(server => server.Snapshot.Name);
         return chains.Exists(chain => chain.Facts.Branches.Any(branch => claims.Contains(branch.Claim))) ? chains : [];
     }
@@ -144,7 +158,8 @@ internal sealed class LogPlanner
             return null;
         }
 
-        if (chain.Last.Gap is { } gap)
+        // The service of the next cluster ends the chains that it finds.
+        if (chain.Last.Gap is { } gap && !(chain.Last.WrittenAt > EndOfCluster))
         {
             return $"its log ends at a gap: {gap}";
         }

@@ -65,7 +65,7 @@ internal sealed class MarkAction(
                 var claim = VolumeObjects.ClaimOf(name);
                 if (await client.FindAsync(claim, cancellationToken) is not null)
                 {
-                    var annotations = AnnotationsOf(snapshot, name, target, volumes.IsRebuild);
+                    var annotations = AnnotationsOf(snapshot, name, target, context.Plan);
                     await client.PatchAsync(claim, new { metadata = new { annotations } }, cancellationToken);
                     marked++;
                 }
@@ -90,9 +90,10 @@ internal sealed class MarkAction(
         VolumeSnapshot snapshot,
         string claim,
         string? target,
-        bool isRebuild
+        RestorePlan plan
     )
     {
+        var isRebuild = plan.RequiredVolumes.IsRebuild;
         var mark = new RestoreRecord(clock.GetUtcNow(), engines.OutlineOf(snapshot), isRebuild)
         {
             HasLoss = snapshot.Life?.Loss is not null,
@@ -102,7 +103,8 @@ internal sealed class MarkAction(
         if (claim == snapshot.Name && !isRebuild && target is not null && Point.ClusterUid is { } origin)
         {
             // Null removes the annotation, if the files are from before that restore.
-            annotations[HeldClaims.RestoredFrom] = target == origin ? snapshot.RestoredFrom : origin;
+            annotations[HeldClaims.RestoredFrom] =
+                target == origin || plan.Inventory.Rollback?.Undoes is not null ? snapshot.RestoredFrom : origin;
         }
         return annotations;
     }

@@ -48,14 +48,11 @@ internal sealed class PrestoreAction(RestoreBackup backup, TargetApi api) : ISte
             );
     }
 
-    private static List<VolumeSnapshot> FoundIn(NamespaceCapture capture) =>
+    private List<VolumeSnapshot> FoundIn(NamespaceCapture capture) =>
         [
             .. from volume in capture.Volumes
             let snapshot = volume.Unaccepted ?? volume.Snapshot
             where snapshot is { IsStale: false, IsIncomplete: false }
-            select snapshot with
-            {
-                SealedPassword = capture.SealedPassword,
-            },
+            select backup.ForUndo(snapshot, capture),
         ];
 }

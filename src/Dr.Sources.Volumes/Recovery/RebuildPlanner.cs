@@ -25,6 +25,7 @@ internal sealed class RebuildPlanner(HostSet hosts, TargetApi api)
                     "IGNORED in volumes.order",
                     "this run restores no volume of such a namespace"
                 )),
+                .. LonghornDisks(plan),
                 .. gates.Unguarded(plan, api.IsKnown).DistinctBy(target => target.Snapshot.Application()).Select(Early),
             ],
             [.. RebuildSteps.For(plan, volumes)]
@@ -58,6 +59,20 @@ internal sealed class RebuildPlanner(HostSet hosts, TargetApi api)
             }
 
             return state;
+        }
+    }
+
+    // Longhorn records the UUID of each disk by the name of its node, and puts no replica on a disk that has another.
+    private static IEnumerable<Decision> LonghornDisks(RestorePlan plan)
+    {
+        if (plan.RequiredVolumes.Fills.Any(fill => fill.Snapshot.MountedType == "csi driver.longhorn.io"))
+        {
+            yield return new(
+                "Longhorn",
+                "gives NO new volume on a node that has its old name, until you replace the record of its lost disk",
+                "when the API server answers, disable scheduling for each such disk in Longhorn's UI or in nodes.longhorn.io, delete its replicas, "
+                    + $"remove the disk, save, and add it again. If a volume has timed out by then, run `dr-restore resume {plan.Run}`"
+            );
         }
     }
 

@@ -15,7 +15,14 @@ using Dr.Sources.Volumes.Restic;
 namespace Dr.Sources.Volumes.Recovery;
 
 /// <summary>Captures a namespace for a rollback or a restore, as <c>dr-service backup --namespace</c> does.</summary>
-internal sealed class RestoreBackup(VolumeTools tools, RestoreSetup setup, TargetApi api)
+/// <param name="local">Null unless the run has a store of its own.</param>
+internal sealed class RestoreBackup(
+    VolumeTools tools,
+    RestoreSetup setup,
+    TargetApi api,
+    RestoreSource.FromPoint source,
+    RunStore? local
+)
 {
     // The volumes exist, so they mount soon or are lost.
     private static readonly TimeSpan s_mounting = TimeSpan.FromMinutes(2);
@@ -39,6 +46,14 @@ internal sealed class RestoreBackup(VolumeTools tools, RestoreSetup setup, Targe
             throw new IntegrityException($"cannot store the present files: {damage.Message}", damage.Hint);
         }
     }
+
+    /// <summary>A snapshot of a capture, with all that a later process needs to open it.</summary>
+    public VolumeSnapshot ForUndo(VolumeSnapshot snapshot, NamespaceCapture capture) =>
+        snapshot with
+        {
+            SealedPassword = capture.SealedPassword,
+            LocalStore = local?.Root,
+        };
 
     public async Task<NamespaceCapture> RunAsync(
         StepContext context,
@@ -86,13 +101,13 @@ internal sealed class RestoreBackup(VolumeTools tools, RestoreSetup setup, Targe
 
     private SourceContext ContextOf(StepContext context, BackupScope scope, List<string> pods)
     {
-        var backup = (SourceContext)setup.OpenBackup!(context.Plan.Inventory.Cluster);
+        var backup = local?.Open(source) ?? (SourceContext)setup.OpenBackup!(context.Plan.Inventory.Cluster);
         return backup with
         {
             Configured =
             [
-                .. backup.Configured.Select(source =>
-                    source is VolumeOptions options
+                .. backup.Configured.Select(configured =>
+                    configured is VolumeOptions options
                         ? options with
                         {
                             OwnPods = pods,
@@ -100,12 +115,12 @@ internal sealed class RestoreBackup(VolumeTools tools, RestoreSetup setup, Targe
                             Reread = scope.Reread,
                             Only = scope.SkipsOthers ? scope.Claims : null,
                         }
-                        : source
+                        : configured
                 ),
             ],
             Accepted = scope.IsAccepted ? [.. scope.Claims.Select(claim => $"{VolumesFacts.Source}:{claim}")] : [],
             // In the state directory, files of another user would disable the service's cache.
-            State = context.Cache,
+            State = local is null ? context.Cache : Path.Combine(context.Cache, "local"),
             Progress = new StepProgress(context),
         };
     }

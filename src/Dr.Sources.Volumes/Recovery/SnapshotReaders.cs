@@ -24,16 +24,20 @@ internal sealed class SnapshotReaders(VolumeTools tools, RestoreSource.FromPoint
     }
 
     public Task<BlobCheck> CheckOfAsync(VolumeSnapshot snapshot, CancellationToken cancellationToken) =>
-        _opened.GetOrAdd(snapshot.Repository, _ => new(() => OpenRepositoryAsync(snapshot, cancellationToken))).Value;
+        _opened
+            .GetOrAdd(
+                $"{snapshot.LocalStore}{snapshot.Repository}",
+                _ => new(() => OpenRepositoryAsync(snapshot, cancellationToken))
+            )
+            .Value;
 
     private async Task<BlobCheck> OpenRepositoryAsync(VolumeSnapshot snapshot, CancellationToken cancellationToken)
     {
-        var restic = await new PointRepositories(tools, source, null, cancellationToken).OpenAsync(snapshot);
-        var files = new ResticFiles(source.Reader.Store, source.Reader.Layout, snapshot.Repository)
-        {
-            Cache = new IndexCache(cache, source.Point.Cluster, snapshot.Repository),
-        };
+        var repositories = new PointRepositories(tools, source, null, cancellationToken);
+        var restic = await repositories.OpenAsync(snapshot);
+        var folder = snapshot.LocalStore is null ? cache : Path.Combine(cache, "local");
+        var files = repositories.FilesOf(snapshot, new IndexCache(folder, source.Point.Cluster, snapshot.Repository));
         var reader = new ResticReader(files, (await restic.ReaderAsync(cancellationToken)).Cipher);
-        return new(new SnapshotTrees(reader, Path.Combine(cache, "trees")));
+        return new(new SnapshotTrees(reader, Path.Combine(folder, "trees")));
     }
 }

@@ -7,13 +7,15 @@ using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Segments;
 using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
 
 namespace Dr.Sources.Volumes.Recovery;
 
 /// <summary>Stores the files that a run is about to replace or delete, while no pod uses them.</summary>
-internal sealed class StoreAction(RestoreBackup backup, HostSet hosts, TargetApi api) : IStepAction
+internal sealed class StoreAction(RestoreBackup backup, HostSet hosts, TargetApi api, EngineCatalog engines)
+    : IStepAction
 {
     public string Name => StoredClaims.Step;
 
@@ -56,6 +58,7 @@ internal sealed class StoreAction(RestoreBackup backup, HostSet hosts, TargetApi
                     plan.Inventory.Rollback is null ? complete.Select(snapshot => Stored(capture, snapshot)) : []
                 );
                 await RequireAllAsync(plan, capture, stored, cancellationToken);
+                DatabaseFit.RequireForFiles(plan, engines, complete);
             }
             catch (DrException exception)
                 when (plan.Inventory.Rollback is null && !cancellationToken.IsCancellationRequested)
@@ -133,7 +136,7 @@ internal sealed class StoreAction(RestoreBackup backup, HostSet hosts, TargetApi
     }
 
     // A claim in an abnormal state is not deleted: its files may be on a disk that is not mounted.
-    private static List<VolumeSnapshot> CompleteSnapshots(RestorePlan plan, NamespaceCapture capture) =>
+    private List<VolumeSnapshot> CompleteSnapshots(RestorePlan plan, NamespaceCapture capture) =>
         [
             .. from volume in capture.Volumes.IntersectBy(plan.ClaimsToStore(), volume => volume.Name)
             let isReplaced = plan.Inventory.Rollback is null
@@ -146,10 +149,9 @@ internal sealed class StoreAction(RestoreBackup backup, HostSet hosts, TargetApi
                         IsIncomplete: false,
                         Consistency: Consistency.Unchanged or Consistency.Converged
                     }
-            select snapshot with
+            select backup.ForUndo(snapshot, capture) with
             {
                 Name = volume.Name,
-                SealedPassword = capture.SealedPassword,
             },
         ];
 

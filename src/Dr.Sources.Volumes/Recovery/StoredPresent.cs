@@ -8,6 +8,7 @@ using Dr.Runs;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;
 using Dr.Sources.Volumes.Planning;
+using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Recovery;
 
@@ -31,6 +32,7 @@ internal sealed record StoredPresent(IReadOnlyList<VolumeSnapshot> Snapshots)
     /// <summary>The source with the snapshots that a rollback has stored, instead of its own.</summary>
     /// <exception cref="DrException">That run is unknown or still running, or a snapshot is gone.</exception>
     public static async Task<RestoreSource> OpenAsync(
+        VolumeTools tools,
         string runs,
         RunId run,
         RestoreSource.FromPoint source,
@@ -40,12 +42,15 @@ internal sealed record StoredPresent(IReadOnlyList<VolumeSnapshot> Snapshots)
         var snapshots = Read(runs, run);
         foreach (var snapshot in snapshots)
         {
-            var files = new ResticFiles(source.Reader.Store, source.Reader.Layout, snapshot.Repository);
-            if (await files.FindSizeAsync(new(ResticFile.Snapshots, snapshot.Snapshot), cancellationToken) is null)
+            var files = new PointRepositories(tools, source, null, cancellationToken).FilesOf(snapshot);
+            if (
+                (snapshot.LocalStore is { } root && !Directory.Exists(root))
+                || await files.FindSizeAsync(new(ResticFile.Snapshots, snapshot.Snapshot), cancellationToken) is null
+            )
             {
                 throw new DrException(
                     ErrorCode.NoSuchPoint,
-                    $"cannot undo {run}: the files that it stored of {snapshot.Name} were pruned, or are not in this store",
+                    $"cannot undo {run}: the files that it stored of {snapshot.Name} were pruned, or are not in {snapshot.LocalStore ?? "this store"}",
                     "roll back to a point that `dr-restore list` shows, or add --no-files"
                 );
             }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Dr.Infrastructure.Hosts;
 using Dr.Modules.Nodes;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Planning;
@@ -85,9 +86,20 @@ internal sealed class TargetNodes(
             );
         }
 
-        return (
-            tools.Connect(name, await login.FindAsync(name, cluster, tools.Connect, cancellationToken)),
-            login.Directory
-        );
+        var access = await login.FindAsync(name, cluster, tools.Connect, cancellationToken);
+        if (inventory.RequiredVolumes.IsElsewhere)
+        {
+            // dr.yaml or the SSH configuration may lead to the node of that name in the captured cluster.
+            var only = inventory with
+            {
+                Hosts =
+                [
+                    new(name, cluster.AddressOf(name), HostEntry.OverSsh, login.Directory) { Roles = [], Ssh = access },
+                ],
+            };
+            await HostIdentity.RefuseOthersAsync(HostSet.Of(only, tools.Clock), only, cancellationToken);
+        }
+
+        return (tools.Connect(name, access), login.Directory);
     }
 }

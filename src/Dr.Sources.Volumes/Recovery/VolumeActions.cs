@@ -4,6 +4,7 @@ using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Proving;
 using Dr.Sources.Volumes.Restic;
 using Dr.Sources.Volumes.Transfers;
@@ -28,7 +29,8 @@ internal sealed class VolumeActions(
     {
         var files = FilesOf(plan);
         var databases = new DatabasesAction(tools, engines, _api);
-        var backup = new RestoreBackup(tools, setup, _api);
+        var local = plan.Inventory.RequiredVolumes.StoresInRun ? new RunStore(tools, engines, setup, plan) : null;
+        var backup = new RestoreBackup(tools, setup, _api, point, local);
         return
         [
             .. files.Actions,
@@ -53,7 +55,7 @@ internal sealed class VolumeActions(
             new DiscardAction(tools, setup, _api),
             new PrestoreAction(backup, _api),
             new RefreshAction(backup, setup.Clock),
-            new StoreAction(backup, _hosts, _api),
+            new StoreAction(backup, _hosts, _api, engines),
             new BackupAction(backup),
             new ProveAction(tools, point, setup.Clock),
         ];

@@ -25,7 +25,13 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
         CancellationToken cancellationToken
     ) =>
         inventory.Rollback?.Undoes is { } run
-            ? await StoredPresent.OpenAsync(setup.RunsFolder, run, (RestoreSource.FromPoint)source, cancellationToken)
+            ? await StoredPresent.OpenAsync(
+                tools,
+                setup.RunsFolder,
+                run,
+                (RestoreSource.FromPoint)source,
+                cancellationToken
+            )
             : source;
 
     public async Task<PreflightReport> PreflightAsync(
@@ -96,6 +102,7 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
             : DatabaseLimits.Add(
                 LogDecisions.Add(await AddCheckedAsync(plan, volumes, point, cancellationToken), point)
             );
+        plan = await new OldStorage(setup, point).CheckAsync(plan, cancellationToken);
         plan = await AddStepsAsync(plan, point, cancellationToken);
         return MarkAction.AddTo(plan, ApiOf(inventory));
 
@@ -124,7 +131,7 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
         var inventory = plan.Inventory;
         if (inventory.Rollback is not null)
         {
-            return await new VolumesRollbackPlanner(tools, setup, ApiOf(plan.Inventory)).CompleteAsync(
+            return await new VolumesRollbackPlanner(tools, engines, setup, ApiOf(plan.Inventory)).CompleteAsync(
                 plan,
                 point,
                 cancellationToken

@@ -5,6 +5,7 @@ using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Restic;
@@ -13,7 +14,12 @@ using Dr.Stores;
 namespace Dr.Sources.Volumes.Recovery;
 
 /// <summary>Makes the plan of a restore of volumes that of a rollback, or refuses one that could not finish or be undone.</summary>
-internal sealed class VolumesRollbackPlanner(VolumeTools tools, RestoreSetup setup, TargetApi api)
+internal sealed class VolumesRollbackPlanner(
+    VolumeTools tools,
+    EngineCatalog engines,
+    RestoreSetup setup,
+    TargetApi api
+)
 {
     private const string NoFiles = "add --no-files to leave all files as they are";
 
@@ -25,7 +31,7 @@ internal sealed class VolumesRollbackPlanner(VolumeTools tools, RestoreSetup set
     {
         if (plan.Volumes?.Skipped is [var skipped, ..])
         {
-            throw new DrException(ErrorCode.Failed, skipped.Message, $"{skipped.Hint}; or {NoFiles}");
+            throw new DrException(ErrorCode.Failed, skipped.Message, WithAlternative(plan, skipped.Hint));
         }
 
         plan = plan with { Claims = plan.Claims ?? [], LaterClaims = plan.LaterClaims ?? [] };
@@ -34,9 +40,23 @@ internal sealed class VolumesRollbackPlanner(VolumeTools tools, RestoreSetup set
             return plan;
         }
 
-        var access = new StoreAccess(setup, plan);
         var cluster = await api.ReadClusterAsync(cancellationToken);
-        var protectedClaims = await access.ListProtectedAsync(cluster, cancellationToken);
+        var isLocal =
+            plan.Inventory.Rollback!.ClusterUid is not null
+            && !await StoreAccess.ProtectsAsync(setup, plan, source.Catalog, cluster, cancellationToken);
+        plan = plan with
+        {
+            Inventory = plan.Inventory with { Volumes = plan.Inventory.RequiredVolumes with { StoresInRun = isLocal } },
+        };
+        var access = isLocal ? null : new StoreAccess(setup, plan);
+        var protectedClaims = access is null
+            ?
+            [
+                .. cluster
+                    .Volumes.Where(volume => (volume.Path ?? volume.MountedType) is not null)
+                    .Select(volume => volume.Name),
+            ]
+            : await access.ListProtectedAsync(cluster, cancellationToken);
         plan = plan with
         {
             LaterClaims =
@@ -49,23 +69,37 @@ internal sealed class VolumesRollbackPlanner(VolumeTools tools, RestoreSetup set
                 ),
             ],
         };
-        // An undo restores all that its run has replaced.
-        if (plan.Inventory.Rollback!.Undoes is null)
-        {
-            RequireFiles(plan, protectedClaims);
-            RequireWholeDatabases(plan, VolumesFacts.Of(source.Point.Manifest));
-            plan = plan with { Notices = [.. plan.Notices, .. UnstoredFiles.WarningsOf(plan)] };
-        }
-        else
-        {
-            plan = WithLogins(plan, RunFolder.Find(setup.RunsFolder, plan.Inventory.Rollback!.Undoes!.Value).Plan);
-        }
-
+        plan = await CheckStateAsync(plan, VolumesFacts.Of(source.Point.Manifest), protectedClaims, cancellationToken);
         RequireStorable(plan, cluster, protectedClaims);
-        await RequireWriteAccessAsync(plan, access, cancellationToken);
+        await (access is null ? Task.CompletedTask : RequireWriteAccessAsync(plan, access, cancellationToken));
         return StoringSteps.AddToRollback(
             plan.Volumes is null ? plan : await InspectNodesAsync(plan, source, cluster, cancellationToken)
         );
+    }
+
+    private async Task<RestorePlan> CheckStateAsync(
+        RestorePlan plan,
+        VolumesFacts facts,
+        HashSet<string> protectedClaims,
+        CancellationToken cancellationToken
+    )
+    {
+        switch (plan.Inventory.Rollback!)
+        {
+            // An undo restores all that its run has replaced.
+            case { Undoes: { } undone }:
+                return WithLogins(plan, RunFolder.Find(setup.RunsFolder, undone).Plan);
+            case { Data: not null }:
+                return await new DatabaseFit(new(tools, engines, setup, plan), engines).RequireAsync(
+                    plan,
+                    facts,
+                    cancellationToken
+                );
+            default:
+                RequireFiles(plan, protectedClaims);
+                RequireWholeDatabases(plan, facts);
+                return plan with { Notices = [.. plan.Notices, .. UnstoredFiles.WarningsOf(plan)] };
+        }
     }
 
     private static RestorePlan WithLogins(RestorePlan plan, RestorePlan undone)
@@ -229,6 +263,7 @@ internal sealed class VolumesRollbackPlanner(VolumeTools tools, RestoreSetup set
         var found = await new DestinationSurvey(tools, source, plan).RunAsync(cluster, cancellationToken);
         found = found.ConvertAll(volume => volume with { IsStored = stored.Contains(volume.Claim) });
         DestinationSurvey.RequireSpace(plan, found);
+        DestinationSurvey.RequireCapacity(found, cluster);
         return plan with
         {
             Volumes = plan.RequiredVolumes with { Writes = WritePlanner.Plan(plan.RequiredVolumes, found) },
@@ -258,4 +293,7 @@ internal sealed class VolumesRollbackPlanner(VolumeTools tools, RestoreSetup set
 
     private static DrException Refusal(string what, string why, string hint) =>
         new(ErrorCode.Failed, $"cannot roll back {what}: {why}", $"{hint}; or {NoFiles}");
+
+    private static string WithAlternative(RestorePlan plan, string hint) =>
+        plan.Inventory.Rollback!.Data is null ? $"{hint}; or {NoFiles}" : hint;
 }

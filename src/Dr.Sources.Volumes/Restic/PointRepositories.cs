@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Dr.Errors;
+using Dr.Infrastructure.FileSystem;
 using Dr.Modules.Restores;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;
@@ -22,6 +23,19 @@ internal sealed class PointRepositories(
     /// <inheritdoc cref="GatewayRights.Reads"/>
     public IPackReads? Reads { get; init; }
 
+    /// <param name="index">See <see cref="ResticFiles.Cache"/>.</param>
+    public ResticFiles FilesOf(VolumeSnapshot snapshot, IndexCache? index = null) =>
+        new(
+            snapshot.LocalStore is { } root
+                ? new FileSystemObjectStore(new() { Root = root }, tools.Clock, tools.Random)
+                : source.Reader.Store,
+            source.Reader.Layout,
+            snapshot.Repository
+        )
+        {
+            Cache = index,
+        };
+
     /// <exception cref="DrException">restic is missing, or the password cannot be opened.</exception>
     public async Task<LocalRestic> OpenAsync(VolumeSnapshot snapshot)
     {
@@ -29,10 +43,9 @@ internal sealed class PointRepositories(
         var password = snapshot.SealedPassword is { } own
             ? source.Reader.OpenSecret(Convert.FromBase64String(own))
             : await _password.Value;
-        var files = new ResticFiles(source.Reader.Store, source.Reader.Layout, snapshot.Repository);
         return _opened.GetOrAdd(
-            snapshot.Repository,
-            new LocalRestic(tools, program, files, password) { Cache = cache, Reads = Reads }
+            $"{snapshot.LocalStore}{snapshot.Repository}",
+            new LocalRestic(tools, program, FilesOf(snapshot), password) { Cache = cache, Reads = Reads }
         );
     }
 }

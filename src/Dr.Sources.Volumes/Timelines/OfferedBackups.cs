@@ -93,8 +93,9 @@ internal sealed class OfferedBackups(ApplicationTimeline timeline, Func<CaptureB
     {
         if (timeline.Replaced.Any(cluster => cluster.Uid == backup.ClusterUid))
         {
-            return "it is of a replaced cluster, so use `restore` instead of `rollback`";
+            return "it is of a replaced cluster, so use `restore --data-only` instead of `rollback`";
         }
+
         if (
             backup.Findings.FirstOrDefault(finding =>
                 finding is { IsDegrading: true, Code: not Codes.Volumes.Shrunk }

@@ -95,6 +95,19 @@ internal sealed class DisasterStages(JourneySite site)
         await AssertNewKitRestoresAsync(before);
     }
 
+    /// <summary>An application is installed again, empty. Dr has only its kit here.</summary>
+    public async Task RestoreOnlyDataAsync()
+    {
+        await site.Blog.InstallAgainAsync();
+
+        var report = await site.User.RunAsync(
+            "dr-restore restore namespace/blog --data-only --from latest --kubeconfig admin.conf --yes"
+        );
+
+        await site.Blog.AssertWholeAsync();
+        Assert.Contains("Secret/blog/root: reached", report, StringComparison.Ordinal);
+    }
+
     private Task<string> LoadImageAsync(string name, int machine) => Cluster.LabAsync("load-image", name, $"{machine}");
 
     /// <summary>As the README says, the outage is the only finding.</summary>

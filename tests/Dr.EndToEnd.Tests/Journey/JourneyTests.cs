@@ -30,7 +30,8 @@ public sealed class JourneyTests
             new("prune", protection.CopyAndPruneAsync),
             new("loss", disaster.LoseSiteAsync),
             new("rebuild", disaster.RebuildAsync),
-            new("protect-again", disaster.ProtectAgainAsync)
+            new("protect-again", disaster.ProtectAgainAsync),
+            new("data-only", disaster.RestoreOnlyDataAsync)
         );
     }
 }

@@ -23,6 +23,23 @@ internal sealed class LabBlog(KubeadmSite site)
         _titles.Add(title);
     }
 
+    /// <summary>Gives it an empty claim and another password.</summary>
+    public async Task InstallAgainAsync()
+    {
+        await site.KubectlAsync("-n", "blog", "scale", "statefulset/mariadb", "--replicas=0");
+        await site.KubectlAsync("-n", "blog", "delete", "pvc/data-mariadb-0");
+        await site.KubectlAsync(
+            "-n",
+            "blog",
+            "patch",
+            "secret/root",
+            "-p",
+            """{"stringData":{"MARIADB_ROOT_PASSWORD":"generated-again"}}"""
+        );
+        await site.KubectlAsync("-n", "blog", "scale", "statefulset/mariadb", "--replicas=1");
+        Assert.Equal("0", await site.EventuallyAsync(Query("SELECT count(*) FROM post")));
+    }
+
     public async Task AssertWholeAsync()
     {
         var titles = await site.EventuallyAsync(Query("SELECT title FROM post ORDER BY id"));

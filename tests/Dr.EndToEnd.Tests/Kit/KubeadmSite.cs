@@ -63,11 +63,11 @@ internal sealed class KubeadmSite : IAsyncDisposable
         await KubectlAsync("label", "node", "node1", "example.org/tier=gold");
     }
 
-    public async Task FetchKubeconfigAsync()
+    public async Task FetchKubeconfigAsync(int machine = 1)
     {
         await System.IO.File.WriteAllTextAsync(
             File("admin.conf"),
-            await LabAsync("ssh", "1", "cat /etc/kubernetes/admin.conf"),
+            await LabAsync("ssh", $"{machine}", "cat /etc/kubernetes/admin.conf"),
             Cancellation
         );
         System.IO.File.SetUnixFileMode(File("admin.conf"), UnixFileMode.UserRead | UnixFileMode.UserWrite);
@@ -80,6 +80,10 @@ internal sealed class KubeadmSite : IAsyncDisposable
         await StartLabAsync("up", "1");
         await System.IO.File.WriteAllLinesAsync($"{Lab.Labs}/{_name}/options", options, Cancellation);
     }
+
+    /// <summary>Ends <c>--old</c> for the machines that are booted from now on.</summary>
+    public Task UseCurrentVersionAsync() =>
+        System.IO.File.WriteAllTextAsync($"{Lab.Labs}/{_name}/options", "", Cancellation);
 
     /// <summary>Runs the first two of the four commands.</summary>
     public async Task ProtectAsync()

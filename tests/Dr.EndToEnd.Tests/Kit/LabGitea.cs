@@ -35,11 +35,26 @@ internal sealed class LabGitea(KubeadmSite site, string space = LabGitea.Name)
         await site.LabAsync("up", "2");
         await site.LabAsync("join", "2");
         await Task.WhenAll(site.LabAsync("load-image", "gitea", "1"), site.LabAsync("load-image", "postgres", "2"));
-        await site.HelmAsync(["install", space, Chart, "-n", space, "--create-namespace", .. options]);
-        await WaitUntilServingAsync();
+        await InstallEmptyAsync(options);
         await site.KubectlAsync("-n", space, "exec", Deployment, "--", "sh", "-c", CreateUser);
         Directory.CreateDirectory(ClientFolder);
         (await Client("setup").RunAsync(Cancellation)).AssertExitCode(0);
+    }
+
+    /// <summary>Installs the release, without a user, on machines that have its images.</summary>
+    public async Task InstallEmptyAsync(params string[] options)
+    {
+        await site.HelmAsync(["install", space, Chart, "-n", space, "--create-namespace", .. options]);
+        await WaitUntilServingAsync();
+    }
+
+    /// <summary>Whether its user can log in with the password.</summary>
+    public async Task<bool> LogsInAsync()
+    {
+        await WaitUntilServingAsync();
+        return (
+                await site.TryAsync("exec", "curl", "-fsS", "-u", "lab:lab-gitea-password", $"{Url}/api/v1/user")
+            ).ExitCode == 0;
     }
 
     /// <summary>Runs the writer during <paramref name="action"/>, and asserts that Gitea acknowledged every operation.</summary>

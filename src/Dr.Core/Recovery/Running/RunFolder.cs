@@ -111,7 +111,8 @@ public sealed record RunFolder(string Path)
 
     private static RunFolder Of(string runs, RunId run) => new(System.IO.Path.Combine(runs, run.ToString()));
 
-    private PastRun? FindPast()
+    /// <returns>Null unless the run has finished, and this release can read it.</returns>
+    public PastRun? FindPast()
     {
         try
         {

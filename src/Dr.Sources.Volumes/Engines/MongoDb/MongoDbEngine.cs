@@ -7,6 +7,9 @@ internal sealed class MongoDbEngine : DatabaseEngine
 {
     private const string Marker = "WiredTiger.turtle";
 
+    // It upgrades only from the previous release series.
+    public override bool Opens(Version server, Version files) => server >= files && server.Major - files.Major <= 1;
+
     public override string Name => "MongoDB";
 
     public override IReadOnlyList<string> MarkerNames => [Marker];

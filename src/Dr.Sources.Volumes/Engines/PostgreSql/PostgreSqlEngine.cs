@@ -13,6 +13,8 @@ internal sealed partial class PostgreSqlEngine : DatabaseEngine
 
     public static PostgreSqlEngine Instance { get; } = new();
 
+    public override bool Opens(Version server, Version files) => server.Major == files.Major;
+
     public override string Name => "PostgreSQL";
 
     public override IReadOnlyList<string> MarkerNames => [Control, VersionFile];

@@ -2,6 +2,10 @@
 nodes:
   gitea: node1
   postgres: node2
+# If it is set, the claims get their volumes from this class instead.
+storageClass: ""
+# Whether the first installation generates the password of the database.
+generatePassword: false
 nodePort: 30300
 # An upgrade to version 2 deletes the rows of all attachments. With nodes.attachments, new ones are stored on that claim.
 version: 1

@@ -39,13 +39,16 @@ spec:
           image: lab.invalid/gitea:1
           imagePullPolicy: Never
           securityContext: {runAsUser: 5432, runAsGroup: 5432}
-          env: [{name: GITEA_WORK_DIR, value: /data}]
+          env:
+            - {name: GITEA_WORK_DIR, value: /data}
+            - {name: PASSWORD, valueFrom: {secretKeyRef: {name: postgres, key: POSTGRES_PASSWORD}}}
           # Gitea adds its generated secrets to app.ini, so that file is on the volume.
           command:
             - bash
             - -ec
             - |
               [ -f /data/custom/conf/app.ini ] || install -D -m 600 /settings/app.ini /data/custom/conf/app.ini
+              sed -i "s/^PASSWD *=.*/PASSWD = $PASSWORD/" /data/custom/conf/app.ini
               exec gitea web
           startupProbe: {httpGet: {port: 3000, path: /api/healthz}, periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 300}
           volumeMounts:

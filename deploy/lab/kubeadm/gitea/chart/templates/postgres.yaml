@@ -1,7 +1,11 @@
+{{- $password := "lab-database-password" }}
+{{- if .Values.generatePassword }}
+{{- $password = lookup "v1" "Secret" .Release.Namespace "postgres" | dig "data" "POSTGRES_PASSWORD" (randAlphaNum 20 | b64enc) | b64dec }}
+{{- end }}
 apiVersion: v1
 kind: Secret
 metadata: {name: postgres}
-stringData: {POSTGRES_USER: gitea, POSTGRES_DB: gitea, POSTGRES_PASSWORD: lab-database-password}
+stringData: {POSTGRES_USER: gitea, POSTGRES_DB: gitea, POSTGRES_PASSWORD: {{ $password | quote }}}
 ---
 apiVersion: v1
 kind: Service

@@ -1,4 +1,5 @@
 {{- range $claim, $node := .Values.nodes }}
+{{- if not $.Values.storageClass }}
 ---
 apiVersion: v1
 kind: PersistentVolume
@@ -9,13 +10,16 @@ spec:
   storageClassName: gitea
   hostPath: {path: /srv/{{ $.Release.Namespace }}/{{ $claim }}, type: DirectoryOrCreate}
   nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [{{ $node }}]}]}]}}
+{{- end }}
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: {{ $claim }}}
 spec:
   accessModes: [ReadWriteOnce]
-  storageClassName: gitea
+  storageClassName: {{ $.Values.storageClass | default "gitea" }}
+  {{- if not $.Values.storageClass }}
   volumeName: {{ $.Release.Namespace }}-{{ $claim }}
+  {{- end }}
   resources: {requests: {storage: 2Gi}}
 {{- end }}
