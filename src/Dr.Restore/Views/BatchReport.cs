@@ -51,7 +51,7 @@ internal sealed record BatchReport(ClusterName Cluster, IReadOnlyList<BatchResul
             RestoreText.WriteSummary(console, result.Report!);
         }
 
-        WriteRows(console, "restored");
+        WriteRows(console, "reached");
         console.WriteLine();
         console.Facts(("run", $"{Run}"), ("outcome", Result.Headline));
         if (Applications.Any(result => result is { Row.State: not ItemState.Reached, WasTried: true }))

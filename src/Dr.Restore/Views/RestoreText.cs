@@ -87,7 +87,12 @@ internal static class RestoreText
         console.FindingLines([
             .. report
                 .Findings.Where(finding =>
-                    finding.Code is Codes.Objects.Deployer or Codes.Objects.OtherTarget or Codes.Volumes.OlderFiles
+                    finding.Code
+                        is Codes.Objects.Deployer
+                            or Codes.Objects.OtherTarget
+                            or Codes.Objects.TypeMissing
+                            or Codes.Volumes.OlderFiles
+                            or Codes.Volumes.Limit
                 )
                 .Except(report.Problems),
         ]);

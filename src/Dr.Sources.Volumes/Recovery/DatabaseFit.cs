@@ -84,6 +84,30 @@ internal sealed class DatabaseFit(RunStore target, EngineCatalog engines)
         pairs.ToList().ForEach(pair => Require(plan, engines, pair.Stored, pair.Present));
     }
 
+    /// <param name="databases">The stored ones of a claim.</param>
+    /// <param name="present">The one that the target has on that claim.</param>
+    /// <returns>Null if it fits, or if its version is unknown.</returns>
+    public static (string Why, string Hint)? FindMisfit(
+        EngineCatalog engines,
+        string claim,
+        List<SnapshotDatabase> databases,
+        SnapshotDatabase present
+    ) =>
+        databases.Find(database => database.Path == present.Path) switch
+        {
+            null when databases is [var elsewhere, ..] => (
+                $"{claim} has its stored {elsewhere}, but the target has {present}, and would create an empty database there",
+                "install it with the chart version, the data directory and the subPath that it had"
+            ),
+            { } stored
+                when (SeriesOf(present.Version), SeriesOf(stored.Version)) is ({ } server, { } files)
+                    && (stored.Engine != present.Engine || !engines.Named(stored.Engine).Opens(server, files)) => (
+                $"{claim} has stored files of {stored.Engine} {stored.Version}, which the target's {present.Engine} {present.Version} cannot open",
+                $"install it with {stored.Engine} {stored.Version}, restore its data, and upgrade it afterwards"
+            ),
+            _ => null,
+        };
+
     private static List<SnapshotDatabase> ServersIn(VolumeSnapshot snapshot, EngineCatalog engines) =>
         [
             .. (snapshot.Databases ?? []).Where(database =>
@@ -111,28 +135,9 @@ internal sealed class DatabaseFit(RunStore target, EngineCatalog engines)
         SnapshotDatabase present
     )
     {
-        var databases = ServersIn(snapshot, engines);
-        if (databases.Find(database => database.Path == present.Path) is not { } stored)
+        if (FindMisfit(engines, snapshot.Name, ServersIn(snapshot, engines), present) is var (why, hint))
         {
-            if (databases is [var elsewhere, ..])
-            {
-                throw Refusal(
-                    plan,
-                    $"{snapshot.Name} has its stored {elsewhere}, but the target has {present}, and would create an empty database there",
-                    "install it with the chart version, the data directory and the subPath that it had"
-                );
-            }
-        }
-        else if (
-            (SeriesOf(present.Version), SeriesOf(stored.Version)) is ({ } server, { } files)
-            && (stored.Engine != present.Engine || !engines.Named(stored.Engine).Opens(server, files))
-        )
-        {
-            throw Refusal(
-                plan,
-                $"{snapshot.Name} has stored files of {stored.Engine} {stored.Version}, which the target's {present.Engine} {present.Version} cannot open",
-                $"install it with {stored.Engine} {stored.Version}, restore its data, and upgrade it afterwards"
-            );
+            throw Refusal(plan, why, hint);
         }
     }
 

@@ -23,6 +23,9 @@ internal sealed record Settings
     /// <summary>Lines below <c>objects:</c>; empty omits the section.</summary>
     public IReadOnlyList<string> Objects { get; init; } = [];
 
+    /// <summary>Lines below <c>volumes:</c>; empty omits the section.</summary>
+    public IReadOnlyList<string> Volumes { get; init; } = [];
+
     /// <summary>Lines below <c>keys:</c>; empty omits the section.</summary>
     public IReadOnlyList<string> Keys { get; init; } = [];
 
@@ -63,6 +66,7 @@ internal sealed record Settings
             )}
             {Part("etcd", Endpoints.Count == 0 ? [] : [$"endpoints: [{string.Join(", ", Endpoints)}]", .. Etcd])}
             {Part("objects", Objects)}
+            {Part("volumes", Volumes)}
             {Part("mysql", MySql)}
             {Part("keys", Keys)}
             {Part("proof", Proof)}

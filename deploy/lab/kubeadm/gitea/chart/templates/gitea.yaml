@@ -48,7 +48,7 @@ spec:
             - -ec
             - |
               [ -f /data/custom/conf/app.ini ] || install -D -m 600 /settings/app.ini /data/custom/conf/app.ini
-              sed -i "s/^PASSWD *=.*/PASSWD = $PASSWORD/" /data/custom/conf/app.ini
+              sed -i "/^PASSWD/s/=.*/= $PASSWORD/" /data/custom/conf/app.ini
               exec gitea web
           startupProbe: {httpGet: {port: 3000, path: /api/healthz}, periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 300}
           volumeMounts:

@@ -1,20 +1,18 @@
 using System.Diagnostics;
-using Dr.Testing.Servers;
 
-namespace Dr.Sources.Volumes.Tests;
+namespace Dr.Testing.Servers;
 
 /// <summary>A node with a real sshd, started by <c>tests/nodes/node</c>.</summary>
-internal sealed class SshNode : IAsyncDisposable
+public sealed class SshNode : IAsyncDisposable
 {
     private readonly TestFolder _folder = TestFolder.Create("node");
     private readonly LoopbackSubnet _subnet = LoopbackSubnet.Claim();
-    private readonly string _user;
     private readonly Process _process;
     private readonly Task<string> _log;
 
     private SshNode(string kind, string user)
     {
-        _user = user;
+        User = user;
         _process = Process.Start(
             new ProcessStartInfo(Path.Combine(Lab.Root, "tests", "nodes", "node"), [kind, _folder.Path, Address])
             {
@@ -26,9 +24,11 @@ internal sealed class SshNode : IAsyncDisposable
         _log = _process.StandardError.ReadToEndAsync();
     }
 
-    private string Address => _subnet.Address(1);
+    public string User { get; }
 
-    private string HostKey => File.ReadAllText(PathOf("host.pub")).Trim();
+    public string Address => _subnet.Address(1);
+
+    public string HostKey => File.ReadAllText(PathOf("host.pub")).Trim();
 
     /// <summary>User-Mode Linux, which can mount the exports of an NFS server.</summary>
     public static Task<SshNode> WithNfsAsync() => StartAsync("nfs", "root");
@@ -41,31 +41,10 @@ internal sealed class SshNode : IAsyncDisposable
 
     public string PathOf(string name) => _folder.File(name);
 
-    /// <summary>Makes this the node SPACE-a of a lab, in its dr.yaml and its inventory.</summary>
-    public void Join(VolumeFixture lab)
-    {
-        var name = $"{lab.Space}-a";
-        var ssh =
-            $"user: {_user}, port: 2222, identityFile: {PathOf("id")}, sudo: {(_user == "root" ? "false" : "true")}";
-        lab.HostKeys[name] = HostKey;
-        lab.Programs.Reconfigure("port: 1}", ssh + "}");
-        lab.Configure($"addresses: {{{name}: {Address}}}");
-        lab.Programs.Write(
-            "inventory.yaml",
-            File.ReadAllText(lab.PathOf("inventory.yaml"))
-                .Replace(
-                    "address: 127.0.0.1,",
-                    $"address: {Address}, kind: ssh, ssh: {{{ssh}, hostKey: {HostKey}}},",
-                    StringComparison.Ordinal
-                )
-                .Replace($"nodes: {{ {lab.Space}-b: {lab.Space}-c }}", "", StringComparison.Ordinal)
-        );
-    }
-
     /// <summary>Runs a script on the node with the stock client.</summary>
-    public async Task<string> ShellAsync(string script)
+    public async Task<string> RunAsync(string script, CancellationToken cancellationToken)
     {
-        await File.WriteAllTextAsync(PathOf("known_hosts"), $"node {HostKey}\n", VolumeFixture.Cancellation);
+        await File.WriteAllTextAsync(PathOf("known_hosts"), $"node {HostKey}\n", cancellationToken);
         string[] options =
         [
             "-Fnone",
@@ -78,8 +57,8 @@ internal sealed class SshNode : IAsyncDisposable
         return (
             await StockTools.RunAsync(
                 "ssh",
-                [.. options, $"{_user}@{Address}", $"set -eu; {script}"],
-                cancellationToken: VolumeFixture.Cancellation
+                [.. options, $"{User}@{Address}", $"set -eu; {script}"],
+                cancellationToken: cancellationToken
             )
         )
             .Succeeded()
