@@ -53,6 +53,7 @@ public sealed class StoredNameTests
         var value =
             section == typeof(bool) ? true
             : section == typeof(string) ? "text"
+            : section == typeof(IReadOnlyDictionary<string, string>) ? new Dictionary<string, string>()
             : section.IsInterface ? Array.CreateInstance(section.GenericTypeArguments[0], 0)
             : RuntimeHelpers.GetUninitializedObject(section);
 

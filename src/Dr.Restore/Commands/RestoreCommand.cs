@@ -60,18 +60,7 @@ internal sealed class RestoreCommand : DrCommand
 
     private readonly TargetOptions _target = new();
 
-    private readonly Option<string> _user = new("--db-user")
-    {
-        Description = "the account that writes tables of the Rancher database; default: the one in dr.yaml",
-        HelpName = "NAME",
-    };
-
-    private readonly Option<string> _password = new("--db-password-file")
-    {
-        Description = "the file with the password of --db-user",
-        HelpName = "FILE",
-    };
-
+    private readonly DatabaseAccountOptions _account = new();
     private readonly Option<TimeSpan?> _wait = RestoreArguments.Wait();
 
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "print the plan, and change nothing" };
@@ -99,8 +88,8 @@ internal sealed class RestoreCommand : DrCommand
                 _wait,
                 _target.Kubeconfig,
                 _target.Context,
-                _user,
-                _password,
+                _account.User,
+                _account.Password,
                 _dryRun,
             ],
             Options.Add
@@ -235,7 +224,7 @@ internal sealed class RestoreCommand : DrCommand
     {
         _applications.RefuseConflicts(
             invocation,
-            [_beforeDeletion, _as, _refill, _user],
+            [_beforeDeletion, _as, _refill, _account.User],
             [_storageClasses],
             [_overwrite]
         );
@@ -262,10 +251,7 @@ internal sealed class RestoreCommand : DrCommand
             throw new DrException(ErrorCode.Usage, "--refill cannot be used with --no-files", "remove one of them");
         }
 
-        if (invocation.Value(_password) is not null && invocation.Value(_user) is null)
-        {
-            throw new DrException(ErrorCode.Usage, "--db-password-file needs --db-user", "name the account too");
-        }
+        _account.RefuseConflicts(invocation);
     }
 
     private async Task<ItemRequest> ReadRequestAsync(
@@ -306,7 +292,7 @@ internal sealed class RestoreCommand : DrCommand
             Refill = invocation.Value(_refill),
             Wait = invocation.Value(_wait) ?? RestoreArguments.DefaultWait,
             StorageClasses = TargetedRequest.ParseStorageClasses(invocation.Value(_storageClasses) ?? []),
-            DatabaseAccount = invocation.Value(_user) is { } user ? (user, invocation.PathOf(_password)) : null,
+            DatabaseAccount = _account.Read(invocation),
         };
     }
 }

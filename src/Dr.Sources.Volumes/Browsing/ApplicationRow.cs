@@ -126,11 +126,11 @@ internal sealed class ApplicationRow(ApplicationTimeline timeline, OverviewQuery
         }
         var last = _lives.Ended().Find(life => life.Cluster == cluster)?.Last ?? timeline.LastBackupsOf(cluster)[0];
         // With several of them, the command must say which.
-        var state =
+        var command = $"dr-restore restore namespace/{timeline.Name} --data-only";
+        var step =
             timeline.Replaced.Count(other => other.IsAwaited) > 1
-                ? $" --from {cluster.LastPoint} --at {RestoreMoment.Now}"
-                : "";
-        var step = $"`dr-restore restore namespace/{timeline.Name} --data-only{state}`, and take a backup";
+                ? $"`{command} --from {cluster.LastPoint} --at {RestoreMoment.Now}`, and take a backup"
+                : $"`{command}`, and take a backup";
         var names = string.Join(", ", claims.Select(snapshot => ClaimName.Of(snapshot.Name).Name));
         return new(
             Severity.Warning,

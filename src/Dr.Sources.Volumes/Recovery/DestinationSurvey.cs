@@ -7,7 +7,6 @@ using Dr.Recovery;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Restic;
-using k8s.Models;
 
 namespace Dr.Sources.Volumes.Recovery;
 
@@ -39,7 +38,7 @@ internal sealed class DestinationSurvey(VolumeTools tools, RestoreSource.FromPoi
             var size =
                 claim.TextAt("status", "capacity", "storage")
                 ?? claim.TextAt("spec", "resources", "requests", "storage");
-            if (size is not null && new ResourceQuantity(size).ToDecimal() < volume.Snapshot.Bytes && !IsOwn(volume))
+            if (size is not null && Quantity.Bytes(size) < volume.Snapshot.Bytes && !IsOwn(volume))
             {
                 throw new DrException(
                     ErrorCode.Failed,

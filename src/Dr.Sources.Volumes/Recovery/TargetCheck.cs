@@ -18,6 +18,43 @@ internal sealed class TargetCheck(HostSet hosts, TargetApi api, IReadOnlyList<Vo
     /// <summary>The rollback that has yet to stop its application, whose pods and mounts are therefore allowed. Otherwise null.</summary>
     public Rollback? BeforeStop { get; init; }
 
+    /// <summary>The plan without the volumes of nodes that are down. In a rebuild, the preflight deals with such a node.</summary>
+    public async Task<VolumesRestorePlan> KeepReachableAsync(
+        VolumesRestorePlan volumes,
+        CancellationToken cancellationToken
+    )
+    {
+        foreach (
+            var targets in volumes
+                .Targets.Where(target => !volumes.KeepsExisting(target))
+                .GroupBy(target => target.Host)
+        )
+        {
+            try
+            {
+                await RunAsync(volumes, [.. targets], cancellationToken);
+            }
+            catch (HostException exception)
+                when (volumes.IsRebuild
+                    || (volumes.Targets.Except(targets).Any() && targets.All(target => target.Claim is null))
+                )
+            {
+                volumes = volumes.IsRebuild
+                    ? volumes
+                    : volumes with
+                    {
+                        Targets = [.. volumes.Targets.Except(targets)],
+                        Skipped =
+                        [
+                            .. volumes.Skipped,
+                            .. targets.Select(target => VolumesPlanner.Skip(target.Snapshot, exception)),
+                        ],
+                    };
+            }
+        }
+        return volumes;
+    }
+
     /// <param name="targets">All on one host.</param>
     /// <returns>Warnings that do not prevent the restore.</returns>
     /// <exception cref="DrException">A target is refused, or its host cannot be reached.</exception>

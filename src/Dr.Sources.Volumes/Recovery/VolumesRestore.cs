@@ -184,11 +184,9 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
     )
     {
         var inventory = plan.Inventory;
-        volumes = await CheckTargetsAsync(
-            volumes,
-            new VolumeActions(tools, engines, setup, plan, point).CheckOf(inventory.Rollback),
-            cancellationToken
-        );
+        volumes = await new VolumeActions(tools, engines, setup, plan, point)
+            .CheckOf(inventory.Rollback)
+            .KeepReachableAsync(volumes, cancellationToken);
         await RequireMeansAsync(inventory, volumes, cancellationToken);
         return plan with
         {
@@ -242,44 +240,6 @@ internal sealed class VolumesRestore(VolumeTools tools, EngineCatalog engines, R
             // A point that is named by its id can be restored from a store that cannot be listed.
             return null;
         }
-    }
-
-    /// <summary>The plan without the volumes of nodes that are down. In a rebuild, the preflight deals with such a node.</summary>
-    private static async Task<VolumesRestorePlan> CheckTargetsAsync(
-        VolumesRestorePlan volumes,
-        TargetCheck check,
-        CancellationToken cancellationToken
-    )
-    {
-        foreach (
-            var targets in volumes
-                .Targets.Where(target => !volumes.KeepsExisting(target))
-                .GroupBy(target => target.Host)
-        )
-        {
-            try
-            {
-                await check.RunAsync(volumes, [.. targets], cancellationToken);
-            }
-            catch (HostException exception)
-                when (volumes.IsRebuild
-                    || (volumes.Targets.Except(targets).Any() && targets.All(target => target.Claim is null))
-                )
-            {
-                volumes = volumes.IsRebuild
-                    ? volumes
-                    : volumes with
-                    {
-                        Targets = [.. volumes.Targets.Except(targets)],
-                        Skipped =
-                        [
-                            .. volumes.Skipped,
-                            .. targets.Select(target => VolumesPlanner.Skip(target.Snapshot, exception)),
-                        ],
-                    };
-            }
-        }
-        return volumes;
     }
 
     private async Task RequireMeansAsync(
