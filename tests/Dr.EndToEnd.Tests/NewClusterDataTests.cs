@@ -150,5 +150,6 @@ public sealed class NewClusterDataTests : TwoClusters
         await BackUpAsync();
     }
 
-    private List<string> ListStore() => [.. Directory.GetFiles(Stage.Store, "*", SearchOption.AllDirectories).Order()];
+    private List<string> ListStore() =>
+        [.. Directory.GetFiles(Path.Combine(Stage.Store, Stage.Cluster), "*", SearchOption.AllDirectories).Order()];
 }
