@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Dr.EndToEnd.Tests.Kit;
 using Dr.Testing;
 
@@ -9,6 +10,9 @@ public sealed class NewClusterDataTests : TwoClusters
 {
     private const string Installed = "new new new.example newx1";
     private const string Restored = "old old new.example newx1";
+    private const string All = "--all-namespaces --data-only";
+    private const string Copied =
+        "ownerReferences: [{apiVersion: external-secrets.io/v1, kind: ExternalSecret, name: vault, uid: any}]";
     private const string Shop = "namespace/shop --data-only";
 
     [Fact]
@@ -57,9 +61,7 @@ public sealed class NewClusterDataTests : TwoClusters
     [Fact]
     public async Task A_Secret_with_a_source_needs_its_controller_suspended_or_is_kept()
     {
-        await InstallBothAsync(
-            "ownerReferences: [{apiVersion: external-secrets.io/v1, kind: ExternalSecret, name: vault, uid: any}]"
-        );
+        await InstallBothAsync(Copied);
 
         (await RestoreAsync(Shop)).AssertError(1, "source of the ExternalSecret vault", "--suspended");
         (await RestoreAsync($"{Shop} --keep-secret none")).AssertError(2, "has no 'none'");
@@ -113,14 +115,63 @@ public sealed class NewClusterDataTests : TwoClusters
         (await RunAsync($"resume {first["run"]}")).AssertExitCode(0);
         (await RestoreAsync("--all-namespaces --data-only")).AssertExitCode(0);
 
-        Assert.Equal(
-            ["shop notRestored", "wiki reached", "blog reached"],
-            first["applications"]!.AsArray().Select(result => $"{result!["name"]} {result["row"]!["state"]}")
-        );
+        Assert.Equal(["shop notRestored", "wiki reached", "blog reached"], RowsOf(first));
         Assert.Equal(
             [Restored, Restored, "since old new.example newx1"],
             await Task.WhenAll(StateAsync("blog"), StateAsync("shop"), StateAsync("wiki"))
         );
+    }
+
+    [Fact]
+    public async Task A_batch_neither_overwrites_nor_claims_what_has_changed_since()
+    {
+        await InstallAsync(Old, "wiki");
+        await InstallAsync(New, "wiki", Copied);
+        await InstallBothAsync();
+        var first = (await RestoreAsync($"{All} --json")).AssertExitCode(3).Json;
+        (await RestoreAsync("namespace/wiki --data-only --keep-secret db")).AssertExitCode(0);
+        await File.WriteAllTextAsync(Stage.File("new-wiki/password"), "since", Cancellation);
+        var undo = first["applications"]!.AsArray().Single(result => $"{result!["name"]}" == "shop")!["report"]![
+            "undo"
+        ];
+        await RunAsync($"{$"{undo}"["dr-restore ".Length..]} --wait 0 --yes");
+
+        var resumed = (await RunAsync($"resume {first["run"]} --json")).AssertExitCode(3).Json;
+        await File.WriteAllTextAsync(Stage.File("old-wiki/password"), "final", Cancellation);
+        await BackUpAsync();
+        var cutover = (await RestoreAsync($"{All} --json")).AssertExitCode(3).Json;
+
+        Assert.Equal(["shop notChecked", "wiki reached"], RowsOf(resumed).Order());
+        Assert.Equal(["shop reached", "wiki notRestored"], RowsOf(cutover).Order());
+        Assert.Equal("since new new.example newx1", await StateAsync("wiki"));
+    }
+
+    [Fact]
+    public async Task What_the_data_may_lack_is_a_row()
+    {
+        await InstallAsync(Old, "shop");
+        await InstallAsync(New, "shop");
+        await InstallAsync(Old, "wiki");
+        await InstallAsync(New, "wiki");
+        await KubectlAsync(
+            Old,
+            """-n shop patch secret db -p {"stringData":{"encryption-key":"old","url":"pg://u:old@db/x"}}"""
+        );
+        await KubectlAsync(
+            New,
+            """-n shop patch secret db -p {"stringData":{"encryptionKey":"new","url":"pg://u:new@db.shop/x"}}"""
+        );
+        Directory.Delete(Stage.File("old-wiki"), recursive: true);
+        (await Stage.BackUpAsync(Cancellation)).AssertExitCode(3);
+
+        var data = (await RestoreAsync($"{All} --json")).AssertExitCode(3).Json;
+        var objects = (await RestoreAsync("--all-namespaces --json")).AssertExitCode(3).Json;
+
+        Assert.Equal(["wiki notRestored", "shop notChecked"], RowsOf(data));
+        Assert.Contains("wiki notRestored", RowsOf(objects));
+        var rows = $"{data["applications"]![1]!["report"]!["rows"]}";
+        Assert.Contains("its encryption-key, which the target lacks", rows, StringComparison.Ordinal);
+        Assert.Contains("its url stays, and contains a value", rows, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -142,6 +193,9 @@ public sealed class NewClusterDataTests : TwoClusters
         Assert.Equal("old", (await RunAsync("get latest volumes:shop/data/password --at now")).Output);
         (await RestoreAsync(Shop)).AssertError(2, "--from or --at");
     }
+
+    private static IEnumerable<string> RowsOf(JsonNode batch) =>
+        batch["applications"]!.AsArray().Select(result => $"{result!["name"]} {result["row"]!["state"]}");
 
     private async Task InstallBothAsync(string secret = "")
     {

@@ -65,6 +65,25 @@ public sealed class NewClusterObjectTests : TwoClusters
     }
 
     [Fact]
+    public async Task Stored_files_are_not_put_beside_the_password_that_a_deployer_has_generated()
+    {
+        await InstallAsync(Old, "shop");
+        await BackUpAsync();
+        Directory.Delete(Stage.File("old-shop"), recursive: true);
+        await ApplyAsync(New, "{apiVersion: v1, kind: Namespace, metadata: {name: shop}}");
+        await KubectlAsync(New, "-n shop create secret generic db --from-literal=password=new");
+
+        var refusal = await RestoreAsync("namespace/shop");
+        refusal.AssertError(1, "Secret db keeps the passwords");
+        Assert.Empty(await KubectlAsync(New, "-n shop get pvc,statefulset -o name"));
+        var hint = refusal.Error.ReplaceLineEndings(" ").Split("`dr-restore restore ")[1].Split('`')[0];
+        (await RestoreAsync(hint)).AssertExitCode(0);
+        (await RestoreAsync("namespace/shop")).AssertExitCode(0);
+
+        Assert.Equal("old old old.example oldx1", await StateAsync("shop"));
+    }
+
+    [Fact]
     public async Task The_records_of_a_release_are_not_mixed_with_those_of_a_new_installation()
     {
         await KubectlAsync(Old, "create namespace shop");

@@ -6,7 +6,7 @@ using Dr.Recovery.Running;
 namespace Dr.Application.Recovery;
 
 /// <summary>Ends a rollback that another one undoes. It may have been killed, and still claim its hosts.</summary>
-internal static class UndoneRun
+public static class UndoneRun
 {
     /// <summary>Does nothing unless the plan undoes a run.</summary>
     /// <exception cref="LeaseHeldException">A process still works on that run.</exception>

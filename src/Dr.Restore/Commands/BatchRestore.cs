@@ -51,14 +51,46 @@ internal sealed class BatchRestore(Invocation invocation, string runs)
     }
 
     /// <summary>Continues the runs that have not succeeded, and starts those that are left.</summary>
-    public async Task<ErrorCode?> ResumeAsync(Batch batch, CancellationToken cancellationToken) =>
-        (await ReadTargetAsync(batch.Request, cancellationToken)).Uid == batch.Request.TargetUid
-            ? await RunAsync(batch, cancellationToken)
-            : throw new DrException(
+    public async Task<ErrorCode?> ResumeAsync(Batch batch, CancellationToken cancellationToken)
+    {
+        var target = await ReadTargetAsync(batch.Request, cancellationToken);
+        if (target.Uid != batch.Request.TargetUid)
+        {
+            throw new DrException(
                 ErrorCode.Usage,
                 $"cannot resume {batch.Run}: {batch.Request.Target.Kubeconfig} now leads to another cluster",
                 "put the earlier kubeconfig there, or start a new restore"
             );
+        }
+
+        var entries = batch.Applications.Select(entry =>
+            entry with
+            {
+                Skipped = entry.Skipped ?? FindLaterRun(batch, entry, target),
+            }
+        );
+        return await RunAsync(batch with { Applications = [.. entries] }, cancellationToken);
+    }
+
+    /// <returns>Null unless another run has written its files since the batch began. They may be in use by now.</returns>
+    private RestoreItem? FindLaterRun(Batch batch, BatchEntry entry, TargetApplications target)
+    {
+        var later = target
+            .RunsIn(entry.Name)
+            .Where(run => run != entry.Run && string.CompareOrdinal($"{run}", $"{batch.Run}") > 0)
+            .ToList();
+        var row = BatchReport.RowOf(entry.Name);
+        var names = string.Join(", ", later);
+        return later.Count == 0 ? null
+            : later.TrueForAll(HasRestored) ? row with { IsKept = true, Reason = $"{names} has restored it since" }
+            : row.AtBest(ItemState.NotChecked, $"{names} has changed its files since, so it is left as it is");
+
+        bool HasRestored(RunId run) =>
+            RunFolder.Exists(runs, run)
+            && RunFolder.Find(runs, run) is var (folder, plan)
+            && plan.Inventory.Rollback?.Undoes is null
+            && folder.FindPast()?.Report is { Degraded: false };
+    }
 
     private Task<TargetApplications> ReadTargetAsync(ApplicationRequest request, CancellationToken cancellationToken) =>
         TargetApplications.ReadAsync(
@@ -80,6 +112,7 @@ internal sealed class BatchRestore(Invocation invocation, string runs)
             if (entry.Run is { } run && RunFolder.Exists(runs, run))
             {
                 var (folder, earlier) = RunFolder.Find(runs, run);
+                UndoneRun.RefuseResume(run, folder);
                 return folder.FindPast()?.Report is { Degraded: false } done
                     ? BatchResult.Of(entry.Name, entry.Bytes, done)
                     : await ExecuteAsync(

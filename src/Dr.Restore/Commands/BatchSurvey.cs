@@ -3,10 +3,13 @@ using Dr.Application.Recovery;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Manifests;
+using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
+using Dr.Recovery.Running;
 using Dr.Restore.Views;
 using Dr.Sources.Kubernetes.Recovery;
+using Dr.Sources.Volumes.Format;
 
 namespace Dr.Restore.Commands;
 
@@ -55,7 +58,7 @@ internal sealed class BatchSurvey(Invocation invocation, ApplicationRequest requ
             )
             .OrderBy(space => space.Bytes)
             .ThenBy(space => space.Name, StringComparer.Ordinal)
-            .Select(space => new BatchEntry(space.Name, space.Bytes) { Skipped = WhySkipped(space, source.Point) })
+            .Select(space => new BatchEntry(space.Name, space.Bytes) { Skipped = WhySkipped(space, source) })
             .ToList();
         return entries.Count > 0
             ? entries
@@ -66,14 +69,14 @@ internal sealed class BatchSurvey(Invocation invocation, ApplicationRequest requ
             );
     }
 
-    private RestoreItem? WhySkipped(StoredNamespace space, RecoveryPoint point)
+    private RestoreItem? WhySkipped(StoredNamespace space, RestoreSource.FromPoint source)
     {
-        var origin = point.ClusterUid;
         var row = BatchReport.RowOf(space.Name);
         var isInstalled = target.IsInstalled(space);
         if (StoredNamespaces.IsOfSystem(space.Name))
         {
             return Kept(
+                row,
                 $"it belongs to the system of a cluster; `{request.CommandFor(space.Name, isDataOnly: isInstalled && space.Claims.Count > 0)}` restores it"
             );
         }
@@ -88,33 +91,96 @@ internal sealed class BatchSurvey(Invocation invocation, ApplicationRequest requ
                 );
         }
 
-        // It may have newer data by now.
-        var restored = target.RestoredOf(space, origin);
-        var lacksData = origin != target.Uid && restored.Count < space.Claims.Count;
-        if (request.Data is not null)
+        return request.Data is null ? RowOfInstalled(space, source.Point) : WhyDataIsKept(space, source);
+    }
+
+    // It may have newer data by now, so a batch never gives it the data of the old cluster twice.
+    private RestoreItem? WhyDataIsKept(StoredNamespace space, RestoreSource.FromPoint source)
+    {
+        var restored = target.RestoredOf(space, source.Point.ClusterUid);
+        if (restored.Count == 0)
         {
-            return restored.Count == 0 ? null
-                : lacksData
-                    ? row.Require(
+            return null;
+        }
+
+        var (row, command) = (BatchReport.RowOf(space.Name), request.CommandFor(space.Name, isDataOnly: true));
+        if (restored.Count < space.Claims.Count)
+        {
+            return row.Require(false, $"only {string.Join(", ", restored)} has its data; `{command}` replaces all");
+        }
+
+        var hasThisState = VolumesFacts
+            .Of(source.Point.Manifest)
+            .Snapshots.IntersectBy(restored, snapshot => snapshot.Name)
+            .All(snapshot =>
+                target.Claims[snapshot.Name].Record?.State == RestoreRecord.StateOf(snapshot, source.Origin)
+            );
+        return FindDoubt(space)
+            ?? (
+                hasThisState
+                    ? Kept(row, "it has got its data already")
+                    : row.Require(
                         false,
-                        $"only {string.Join(", ", restored)} has its data; `{request.CommandFor(space.Name, isDataOnly: true)}` replaces all"
+                        $"it has got the data of another state, and may have changed them since; `{command}` replaces them"
                     )
-                : Kept("it has got its data already");
+            );
+    }
+
+    private RestoreItem RowOfInstalled(StoredNamespace space, RecoveryPoint point)
+    {
+        var row = BatchReport.RowOf(space.Name);
+        var isElsewhere = point.ClusterUid != target.Uid && request.WithFiles;
+        if (isElsewhere && target.RestoredOf(space, point.ClusterUid).Count < space.Claims.Count)
+        {
+            return row.Require(
+                false,
+                $"it is installed, and lacks its data; run `{request.CommandFor(space.Name, isDataOnly: true)}`"
+            );
         }
 
         var missing = string.Join(", ", target.MissingOf(space));
-        return lacksData && request.WithFiles
-                ? row.Require(
-                    false,
-                    $"it is installed, and lacks its data; run `{request.CommandFor(space.Name, isDataOnly: true)}`"
-                )
-            : missing.Length > 0
-                ? row.AtBest(
-                    ItemState.NotChecked,
-                    $"it is installed, but lacks {missing}; install them, or restore each with `--from {point.Id}`"
-                )
-            : Kept("it is installed");
-
-        RestoreItem Kept(string reason) => row with { IsKept = true, Reason = reason };
+        return (isElsewhere ? FindDoubt(space) : null)
+            ?? (
+                missing.Length > 0
+                    ? row.AtBest(
+                        ItemState.NotChecked,
+                        $"it is installed, but lacks {missing}; install them, or restore each with `--from {point.Id}`"
+                    )
+                    : Kept(row, "it is installed")
+            );
     }
+
+    /// <returns>Null unless an application that is left as it is may lack data.</returns>
+    private RestoreItem? FindDoubt(StoredNamespace space)
+    {
+        var row = BatchReport.RowOf(space.Name);
+        if (space.Uncaptured.Count > 0)
+        {
+            return row.Require(
+                false,
+                $"the chosen state has no files of {string.Join(", ", space.Uncaptured)}; `dr-restore status -n {space.Name}` lists its backups"
+            );
+        }
+
+        var runs = RestoreComposition.RunsFolderOf(invocation);
+        return target
+            .RunsIn(space.Name)
+            .Where(run => RunFolder.Exists(runs, run) && !HasVerified(RunFolder.Find(runs, run).Folder))
+            .Select(run =>
+                row.AtBest(
+                    ItemState.NotChecked,
+                    $"its restore has not verified its data; run `dr-restore resume {run}`"
+                )
+            )
+            .FirstOrDefault();
+
+        bool HasVerified(RunFolder folder) =>
+            folder
+                .FindPast()
+                ?.Report?.Rows.All(item =>
+                    item.State is ItemState.Reached or ItemState.Older || !space.Claims.Contains(item.Name)
+                ) == true;
+    }
+
+    private static RestoreItem Kept(RestoreItem row, string reason) => row with { IsKept = true, Reason = reason };
 }

@@ -72,10 +72,7 @@ internal sealed class ItemPlanner(Invocation invocation, ClusterOptions cluster)
             {
                 null => HalfPlans.Check(
                     plan,
-                    space =>
-                        new Rollback(space) { Options = request.Repeated }.DataCommandFor(
-                            request.NamedState ?? StateOf(source)
-                        )
+                    string.Join(' ', [request.NamedState ?? StateOf(source), .. request.Repeated])
                 ),
                 { Data: null } => RollbackRules.AddUnknownTags(RollbackRules.MatchFiles(plan)),
                 _ => plan,

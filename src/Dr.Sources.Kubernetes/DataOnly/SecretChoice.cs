@@ -26,6 +26,9 @@ internal sealed class SecretChoice(
 {
     private readonly DataRequest _data = request.Data!;
     private readonly ILookup<string, (ServedObject User, SecretReference Reference)> _readers = ReadersIn(live);
+    private readonly ILookup<string, (ServedObject User, SecretReference Reference)> _storedReaders = ReadersIn(
+        stored ?? []
+    );
 
     /// <inheritdoc cref="ObjectsInventory.DataKeys"/>
     public Dictionary<string, IReadOnlyList<string>> Keys { get; } = [];
@@ -71,17 +74,19 @@ internal sealed class SecretChoice(
             else if (SecretsIn(stored ?? []).FirstOrDefault(other => other.Name == secret.Name) is { } earlier)
             {
                 Compare(earlier, secret);
+                CheckLackingKeys(earlier, secret);
             }
         }
 
-        var readers = ReadersIn(stored ?? []);
+        CheckCopies(secrets);
+
         foreach (
             var secret in SecretsIn(stored ?? []).ExceptBy(secrets.Select(secret => secret.Name), secret => secret.Name)
         )
         {
             if (
                 DataKeys.In(secret.Content).Any()
-                && readers[secret.Name.Name].Any(reader => _data.Claims.Any(claim => Mounts(reader.User, claim)))
+                && _storedReaders[secret.Name.Name].Any(reader => _data.Claims.Any(claim => Mounts(reader.User, claim)))
             )
             {
                 Doubt(
@@ -162,6 +167,52 @@ internal sealed class SecretChoice(
                 )
             );
         }
+    }
+
+    // Another version of a chart may have another name for a key.
+    private void CheckLackingKeys(ServedObject earlier, ServedObject secret)
+    {
+        var name = secret.Name.Name;
+        var lacking = DataKeys
+            .In(earlier.Content)
+            .Where(key =>
+                secret.Content.At("data", key) is null
+                && _storedReaders[name]
+                    .Any(reader => reader.Reference.Keys.Count == 0 || reader.Reference.Keys.Contains(key))
+            )
+            .ToList();
+        if (lacking.Count > 0 && !_data.KeptSecrets.Contains(name))
+        {
+            Doubt(
+                secret.Name,
+                $"the data was used with its {string.Join(", ", lacking)}, which the target lacks; if that has another name now, give it the stored value"
+            );
+        }
+    }
+
+    // A URL that is kept for its address may contain a password that is replaced.
+    private void CheckCopies(List<ServedObject> secrets)
+    {
+        var replaced = secrets
+            .SelectMany(secret => TakenOf(secret).Select(key => DataKeys.ValueOf(secret.Content, key).Trim()))
+            .ToList();
+        foreach (var secret in secrets.Where(secret => _readers.Contains(secret.Name.Name)))
+        {
+            var copies = (secret.Content.ObjectAt("data") ?? [])
+                .Select(entry => entry.Key)
+                .Except(TakenOf(secret))
+                .Where(key => replaced.Exists(value => DataKeys.Contains(DataKeys.ValueOf(secret.Content, key), value)))
+                .ToList();
+            if (copies.Count > 0)
+            {
+                Doubt(
+                    secret.Name,
+                    $"its {string.Join(", ", copies)} stays, and contains a value that the restore replaces; put the restored value there"
+                );
+            }
+        }
+
+        IReadOnlyList<string> TakenOf(ServedObject secret) => Keys.GetValueOrDefault(secret.Name.Name) ?? [];
     }
 
     /// <summary>Whether a workload reads the key whose claims all keep their files, which may have the present value.</summary>

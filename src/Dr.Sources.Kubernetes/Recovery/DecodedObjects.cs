@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.LiveCluster.Workloads;
 using Dr.Modules.Restores;
 using Dr.Sources.Kubernetes.Archive;
 using Dr.Sources.Kubernetes.Comparison;
@@ -54,6 +55,12 @@ internal sealed class DecodedObjects
         from item in _objects
         where item.Name.Type == ApiTypes.Secrets
         select (item.Name, item.Content.ToJson(), item.Role != ObjectRole.Context);
+
+    /// <summary>With the pods.</summary>
+    public IEnumerable<ServedObject> Workloads =>
+        from item in _objects
+        where item.Name.Type == ApiTypes.Pods || Workload.Types.Contains(item.Name.Type)
+        select new ServedObject(item.Name, item.Content.ToJson());
 
     public IEnumerable<ObjectStatus> Statuses =>
         from item in _objects

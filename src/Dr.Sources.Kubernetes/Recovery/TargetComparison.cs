@@ -157,8 +157,8 @@ internal sealed class TargetComparison(
             .Select(claim => selected.Volumes[claim.Template!]);
         var written = selected.All.Select(item => item.Content).OfType<JsonObject>().Concat(created);
         Notices.AddRange(_placement.Describe(written.SelectMany(NodeNames.In)));
-        return decoded is not null && inventory is { Existing: ExistingMode.Replace, NamespaceMapping: null }
-            ? await HalfPlans.AddSecretsAsync(new(client, types), decoded, claims, cancellationToken)
+        return decoded is not null && inventory.NamespaceMapping is null
+            ? await HalfPlans.AddSecretsAsync(new(client, types), decoded, inventory, claims, cancellationToken)
             : claims;
     }
 }

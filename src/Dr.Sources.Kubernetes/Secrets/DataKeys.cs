@@ -56,7 +56,14 @@ internal static partial class DataKeys
             select key,
         ];
 
-    private static string ValueOf(JsonObject secret, string key) =>
+    /// <summary>Whether a text has a password in it. A short one counts only as part of a URL.</summary>
+    public static bool Contains(string text, string password) =>
+        password.Length > 0
+        && new[] { password, Uri.EscapeDataString(password) }.Any(form =>
+            text.Contains(password.Length >= 8 ? form : $":{form}@", StringComparison.Ordinal)
+        );
+
+    public static string ValueOf(JsonObject secret, string key) =>
         Encoding.Latin1.GetString(Convert.FromBase64String(secret.TextAt("data", key) ?? ""));
 
     // A configuration file has its passwords beside its addresses.

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Dr.Json;
+using Dr.Recovery;
 
 namespace Dr.Sources.Volumes.Format;
 
@@ -9,6 +10,16 @@ public sealed record RestoreRecord(DateTimeOffset At, VolumeOutline Restored, bo
 {
     /// <summary>What it wrote is itself a state after a reported loss.</summary>
     public bool HasLoss { get; init; }
+
+    /// <summary>Null if an earlier release has written it.</summary>
+    public RunId? Run { get; init; }
+
+    /// <summary>See <see cref="StateOf"/>. Null if an earlier release has written it.</summary>
+    public string? State { get; init; }
+
+    /// <summary>Identifies what a restore writes. The stored changes count, because a database's log may continue the snapshot.</summary>
+    public static string StateOf(VolumeSnapshot snapshot, RestoreOrigin origin) =>
+        $"{snapshot.Snapshot} {origin.Offsets}".Trim();
 
     /// <returns>Null without a valid annotation.</returns>
     public static RestoreRecord? Parse(string? annotation)

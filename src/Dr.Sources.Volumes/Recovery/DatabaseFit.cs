@@ -62,7 +62,7 @@ internal sealed class DatabaseFit(RunStore target, EngineCatalog engines)
                 .. uncompared.Select(pair => new Decision(
                     $"version of {pair.Name}:/{pair.Database.Path}",
                     $"needs {pair.Database.Engine} {pair.Database.Version}".Trim(),
-                    "no running server tells Dr its version, so check its image"
+                    "no running server reports its version, so check its image"
                 )),
             ],
             []

@@ -97,6 +97,8 @@ internal sealed class MarkAction(
         var mark = new RestoreRecord(clock.GetUtcNow(), engines.OutlineOf(snapshot), isRebuild)
         {
             HasLoss = snapshot.Life?.Loss is not null,
+            Run = plan.Run,
+            State = RestoreRecord.StateOf(snapshot, source.Origin),
         };
         var annotations = new Dictionary<string, string?> { [HeldClaims.Restored] = mark.ToAnnotation() };
         // A copy under another name leaves the original without its data.
