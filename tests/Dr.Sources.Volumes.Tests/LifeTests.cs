@@ -103,7 +103,7 @@ public sealed class LifeTests(SharedApiServer servers)
 
         Assert.Equal([$"volumes.not-restored {fixture.Space}/*"], VolumeFixture.Codes(before));
         Assert.Contains(
-            $"/data --from {lost} --overwrite",
+            $"restore namespace/{fixture.Space} --data-only`",
             $"{before["findings"]![0]!["hint"]}",
             StringComparison.Ordinal
         );

@@ -16,7 +16,7 @@ public sealed class ReplacedClusterTests
         var hint = site.OverviewOf(site.Primary).Applications[0].Findings.Single().Hint;
 
         Assert.Equal([12, 12], claims.Select(claim => claim.CapturedAt.Hour));
-        Assert.Contains("--at 2027-05-30T12:01:00", hint, StringComparison.Ordinal);
+        Assert.Contains(" --data-only`", hint, StringComparison.Ordinal);
     }
 
     [Fact]
