@@ -165,7 +165,7 @@ internal sealed class BatchSurvey(Invocation invocation, ApplicationRequest requ
         var runs = RestoreComposition.RunsFolderOf(invocation);
         return target
             .RunsIn(space.Name)
-            .Where(run => RunFolder.Exists(runs, run) && !HasVerified(RunFolder.Find(runs, run).Folder))
+            .Where(run => RunFolder.Exists(runs, run) && !HasVerified(run))
             .Select(run =>
                 row.AtBest(
                     ItemState.NotChecked,
@@ -174,12 +174,17 @@ internal sealed class BatchSurvey(Invocation invocation, ApplicationRequest requ
             )
             .FirstOrDefault();
 
-        bool HasVerified(RunFolder folder) =>
-            folder
-                .FindPast()
-                ?.Report?.Rows.All(item =>
-                    item.State is ItemState.Reached or ItemState.Older || !space.Claims.Contains(item.Name)
-                ) == true;
+        // What the plan has announced, such as an older state, is not a failure of the run.
+        bool HasVerified(RunId run)
+        {
+            var (folder, plan) = RunFolder.Find(runs, run);
+            var worse =
+                from item in folder.FindPast()?.Report?.Rows ?? []
+                join planned in plan.Items on item.Name equals planned.Name
+                where space.Claims.Contains(item.Name) && item.State > planned.State && item.State != ItemState.Older
+                select item;
+            return folder.FindPast()?.Report is not null && !worse.Any();
+        }
     }
 
     private static RestoreItem Kept(RestoreItem row, string reason) => row with { IsKept = true, Reason = reason };
