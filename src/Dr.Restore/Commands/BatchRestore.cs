@@ -66,7 +66,7 @@ internal sealed class BatchRestore(Invocation invocation, string runs)
         var entries = batch.Applications.Select(entry =>
             entry with
             {
-                Skipped = entry.Skipped ?? FindLaterRun(batch, entry, target),
+                Skipped = FindLaterRun(batch, entry, target) ?? entry.Skipped,
             }
         );
         return await RunAsync(batch with { Applications = [.. entries] }, cancellationToken);
