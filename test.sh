@@ -174,7 +174,7 @@ build() {
 
 # nice gives priority to the tests that run meanwhile. They leave enough idle CPU time.
 publish() {
-  timed "release" nice eng/release.sh
+  timed "release" nice eng/release.sh --no-image
   timed "single file" nice eng/single-file.sh
 }
 
@@ -288,7 +288,7 @@ if [ "$DR_TEST_TIER" = default ]; then
   mkdir -p "$DR_PROGRAMS"
   ln -sf ../bin/Dr.Service/debug/dr-service ../bin/Dr.Restore/debug/dr-restore "$DR_PROGRAMS"
 elif [ "$DR_TEST_TIER" = journey ]; then
-  timed "release" eng/release.sh
+  timed "release" eng/release.sh --no-image
 elif [[ " ${projects[*]} " == *" Dr.EndToEnd.Tests "* ]]; then
   # Tests the release build, which also starts faster than the debug build. A test that had to build it would block the others.
   export DR_PROGRAMS="$DR_ROOT/artifacts/release/dr"

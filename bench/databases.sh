@@ -21,7 +21,7 @@ ROUNDS="${1:-5}"
 [[ "$ROUNDS" =~ ^[1-9][0-9]*$ ]] || fail "'$ROUNDS' is not a number of rounds" "$USAGE"
 "$DR_ROOT/eng/packages.sh" tests
 "$DR_ROOT/eng/restic.sh"
-[ -n "${DR_PROGRAMS:-}" ] || "$DR_ROOT/eng/release.sh"
+[ -n "${DR_PROGRAMS:-}" ] || "$DR_ROOT/eng/release.sh" --no-image
 PROGRAMS="${DR_PROGRAMS:-$DR_ROOT/artifacts/release/dr}"
 WORK="$DR_ROOT/bench/work/databases"
 LAB="$DR_ROOT/deploy/lab/kubeadm/lab"

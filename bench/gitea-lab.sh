@@ -2,7 +2,7 @@
 # Sourced after lib.sh, with the name of a benchmark. Starts the kubeadm lab with Gitea, and enters $WORK.
 
 is_root || fail "this benchmark starts the kubeadm lab" "run it as root"
-[ -n "${DR_PROGRAMS:-}" ] || "$DR_ROOT/eng/release.sh"
+[ -n "${DR_PROGRAMS:-}" ] || "$DR_ROOT/eng/release.sh" --no-image
 PROGRAMS="$(realpath "${DR_PROGRAMS:-$DR_ROOT/artifacts/release/dr}")"
 WORK="$DR_ROOT/bench/work/$1" RESULTS="$DR_ROOT/bench/work/results/$1"
 LAB="$DR_ROOT/deploy/lab/kubeadm/lab" CHART="$DR_ROOT/deploy/lab/kubeadm/gitea/chart"

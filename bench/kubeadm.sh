@@ -8,7 +8,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 ROUNDS="${1:-5}"
 [[ "$ROUNDS" =~ ^[1-9][0-9]*$ ]] || fail "'$ROUNDS' is not a number of rounds" "use: bench/kubeadm.sh [ROUNDS]"
-[ -n "${DR_PROGRAMS:-}" ] || "$DR_ROOT/eng/release.sh"
+[ -n "${DR_PROGRAMS:-}" ] || "$DR_ROOT/eng/release.sh" --no-image
 PROGRAMS="${DR_PROGRAMS:-$DR_ROOT/artifacts/release/dr}"
 WORK="$DR_ROOT/bench/work/kubeadm"
 PLANES=(1 2 3 4 5)

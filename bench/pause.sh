@@ -20,7 +20,7 @@ flock -n 8 || fail "another benchmark is running" "wait until it finishes: concu
 "$DR_ROOT/eng/restic.sh"
 "$DR_ROOT/eng/sshd.sh"
 "$DR_ROOT/eng/nosql.sh" mongodb=8.0.23
-[ -n "${DR_PROGRAMS:-}" ] || "$DR_ROOT/eng/release.sh" 8>&-
+[ -n "${DR_PROGRAMS:-}" ] || "$DR_ROOT/eng/release.sh" --no-image 8>&-
 DR_PROGRAMS="$(realpath "${DR_PROGRAMS:-$DR_ROOT/artifacts/release/dr}")"
 WORK="$DR_ROOT/bench/work/pause" RESULTS="$DR_ROOT/bench/work/results/pause"
 

@@ -62,7 +62,7 @@ esac
 KUBERNETES="$DR_CACHE/kubernetes/1.20.3/bin"
 end_recorded
 trap end_recorded EXIT
-"$DR_ROOT/eng/release.sh"
+"$DR_ROOT/eng/release.sh" --no-image
 step "building the benchmark" "fix the errors above" dotnet build "$DR_ROOT/bench/Dr.Bench" -c Release -nologo -v q
 export DR_LAB=dr-bench AWS_EC2_METADATA_DISABLED=true
 if [ "$BENCHMARK" = continuous ]; then

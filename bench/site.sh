@@ -29,7 +29,7 @@ flock -n 8 || fail "another benchmark is running" "wait until it finishes: concu
 "$DR_ROOT/eng/s3.sh" minio
 "$DR_ROOT/eng/restic.sh"
 "$DR_ROOT/eng/sshd.sh"
-[ -n "${DR_PROGRAMS:-}" ] || "$DR_ROOT/eng/release.sh" 8>&-
+[ -n "${DR_PROGRAMS:-}" ] || "$DR_ROOT/eng/release.sh" --no-image 8>&-
 DR_PROGRAMS="$(realpath "${DR_PROGRAMS:-$DR_ROOT/artifacts/release/dr}")"
 export DR_PROGRAMS TENTHS RESULTS
 rm -rf "$RESULTS"

@@ -24,7 +24,7 @@ flock -n 8 || fail "another benchmark is running" "wait until it finishes: concu
 "$DR_ROOT/eng/restic.sh"
 "$DR_ROOT/eng/sshd.sh"
 [ "$PART" != memory ] || "$DR_ROOT/eng/s3.sh" minio
-[ -n "${DR_PROGRAMS:-}" ] || "$DR_ROOT/eng/release.sh" 8>&-
+[ -n "${DR_PROGRAMS:-}" ] || "$DR_ROOT/eng/release.sh" --no-image 8>&-
 DR_PROGRAMS="$(realpath "${DR_PROGRAMS:-$DR_ROOT/artifacts/release/dr}")"
 WORK="$DR_ROOT/bench/work/wal" RESULTS="$DR_ROOT/bench/work/results/wal-$PART"
 export DR_PROGRAMS PART ROUNDS WORK RESULTS

@@ -3,13 +3,18 @@
 #   dr/, dr-linux-x64.tar.gz   both programs for machines without .NET, restic, etcd, and all pages and files that their hints refer to
 #   dr-linux-x64.deb           the same as a Debian package; left out if this machine has no dpkg-deb
 #   dr-*.nupkg                 both programs as .NET tools
+#   dr-image-*, dr-chart.tgz   the container image and the Helm chart; see eng/image.sh
 #   SHA256SUMS                 the checksums of these files
-# Usage: eng/release.sh [--arm64]    --arm64 also builds the archive and the Debian package for that CPU, in artifacts/release-arm64/
+# Usage: eng/release.sh [--arm64] [--no-image]
+#   --arm64      also builds the archive and the Debian package for that CPU, in artifacts/release-arm64/
+#   --no-image   leaves out the image and the chart, which need a container engine or root
 
 # shellcheck source=eng/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 cd "$DR_ROOT"
-[[ "$*" =~ ^(--arm64)?$ ]] || fail "'$*' is not an option" "use: eng/release.sh [--arm64]"
+for option; do
+  [[ "$option" =~ ^--(arm64|no-image)$ ]] || fail "'$option' is not an option" "use: eng/release.sh [--arm64] [--no-image]"
+done
 NATIVE="$DR_ROOT/artifacts/release"
 BUILD=(-c Release -p:RunAnalyzers=false -p:DebugType=none -p:GenerateDocumentationFile=false
   --artifacts-path "$DR_ROOT/artifacts/single-file/build" -nologo -v q)
@@ -17,7 +22,7 @@ HINT="read the errors above; the .NET 10 SDK is needed: dotnet --version"
 
 is_fresh() {
   [ -f "$SUMS" ] && [ "$(cat "$FOLDER/.revision")" = "$(revision)" ] &&
-    [ -z "$(find src CHANGELOG.md docs runbooks deploy eng/{release,node,deb,man-page,restic,etcd}.sh Directory.*.props Directory.*.targets \
+    [ -z "$(find src CHANGELOG.md docs runbooks deploy eng/{release,image,node,deb,man-page,restic,etcd}.sh Directory.*.props Directory.*.targets \
       -type f -newer "$SUMS" -print -quit)" ]
 }
 
@@ -106,8 +111,6 @@ release() {
   (cd "$FOLDER/new" && sha256sum dr-* >SHA256SUMS)
   # A source that changed during the build must count as newer than the result.
   touch -r "$FOLDER/.revision" "$FOLDER/new/SHA256SUMS"
-  # The folder is the build context of deploy/container, which needs only the archive.
-  printf '*\n!dr-%s.tar.gz\n' "$RUNTIME" >"$FOLDER/.dockerignore"
   # The checksums come last, because they mark the release as complete.
   mv "$FOLDER"/new/{dr,dr-*,SHA256SUMS} "$FOLDER"
   rm -rf "$FOLDER/new"
@@ -115,4 +118,5 @@ release() {
 
 # Uses the same lock as eng/single-file.sh, because they share build output.
 locked single-file release linux-x64 "$NATIVE"
-[ $# -eq 0 ] || locked single-file release linux-arm64 "$NATIVE-arm64"
+[[ " $* " == *" --no-image "* ]] || eng/image.sh
+[[ " $* " != *" --arm64 "* ]] || locked single-file release linux-arm64 "$NATIVE-arm64"

@@ -1,6 +1,6 @@
 # README.md describes the installation. Objects are named after the release: dr-service, dr-export and dr-state for the release `dr`.
 
-# The image that you built from deploy/container and pushed. The tag is required.
+# The image of a release, imported on the nodes or pushed to your registry. The packaged chart has its own version as the default tag.
 image:
   repository: dr
   tag: ""
@@ -8,7 +8,16 @@ image:
   pullPolicy: ""
 imagePullSecrets: []
 
-# The content of dr.yaml: docs/reference/configuration.md. Add `clusters` and `store`. keys/NAME is the key NAME of the Secret.
+# The recipient of your recovery identity: age1… With it, a Job creates the keys and finds what to back up, and a DaemonSet gives Dr
+# root on every node. Without it, you write `config.clusters` and the Secret yourself.
+recipient: ""
+
+# The content of an AWS credentials file, for the store: --set-file credentials=FILE. Helm keeps it in its record of the release.
+# To avoid that, put it into `existingSecret` as the key aws.
+credentials: ""
+
+# The content of dr.yaml: docs/reference/configuration.md. Add `store`. keys/NAME is the key NAME of the Secret.
+# With `recipient`, the first entry of `clusters` is optional, and changes what the Job has found.
 config:
   signing:
     key: keys/signing.key
@@ -24,8 +33,18 @@ config:
 # A ConfigMap with the key dr.yaml, to use instead of `config`.
 existingConfigMap: ""
 
-# The Secret with the keys. The chart never creates it, so that no key is stored in a Helm release. Default: RELEASE-keys
+# The Secret with the keys. No template has a key, so that none is stored in a Helm release. Default: RELEASE-keys
+# With `recipient`, the Job writes RELEASE-keys, and this Secret adds your own files.
 existingSecret: ""
+
+# The DaemonSet that gives Dr root on every node, in place of the nodes' own SSH. `recipient` turns it on.
+nodeAccess:
+  # Turns it on without `recipient`, for `ssh: {daemonSet: NAMESPACE/RELEASE-node-access}` in `config`.
+  enabled: false
+  # Installs nothing else, for a service on a machine outside the cluster.
+  only: false
+  resources:
+    requests: {cpu: 10m, memory: 32Mi}
 
 # More than one instance needs `config.service.database`. Each then runs on its own node, without a persistent volume.
 replicas: 1
@@ -43,6 +62,8 @@ rbac:
   extraRules: []
 
 persistence:
+  # Without a volume, a restart loses the state of alerts and pauses. It loses no backup.
+  enabled: true
   # A proof needs 17 times the etcd database, 15 times the stored SQL, and 512 MiB.
   size: 20Gi
   # Default: the cluster's default class.

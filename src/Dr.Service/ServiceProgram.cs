@@ -34,5 +34,6 @@ internal static class ServiceProgram
             new KitCommand(environment),
             new RbacCommand(environment),
             new KeygenCommand(environment),
+            new SetupCommand(environment),
         ];
 }

@@ -128,13 +128,14 @@ public sealed class VolumesModule(VolumeTools tools) : IApplicationData
     public Inventory Target(ItemRequest request, Inventory inventory)
     {
         var options = request.Sources.OfType<VolumeOptions>().FirstOrDefault() ?? new(tools, Engines);
+        var login = options.LoginWith(request.Sources);
         return inventory with
         {
             Volumes = new()
             {
                 Kubeconfig = request.Target!.Kubeconfig,
                 Context = request.Target.Context,
-                Login = options.LoginWith(request.Sources),
+                Login = login with { Ssh = login.Ssh.Through(request.Target.Kubeconfig, request.Target.Context) },
                 KeepsFiles = !request.Overwrite,
                 IsElsewhere = request.IsElsewhere,
                 Wait = request.Wait,

@@ -17,7 +17,9 @@ public sealed class InstallTests(SharedLab labs)
     [Fact]
     public async Task The_install_page_sets_up_a_bare_machine_adds_a_second_instance_and_changes_the_version()
     {
-        (await StockTools.RunAsync(In("eng", "release.sh"), [], cancellationToken: Cancellation)).Succeeded();
+        (
+            await StockTools.RunAsync(In("eng", "release.sh"), ["--no-image"], cancellationToken: Cancellation)
+        ).Succeeded();
         var lab = await labs.GetAsync();
         await using var database = await PostgresServer.StartAsync(lab, Cancellation);
         await using var machine = new BareMachine(lab);

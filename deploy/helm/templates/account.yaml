@@ -1,3 +1,4 @@
+{{- if include "dr.hasService" . }}
 {{- if .Values.serviceAccount.create }}
 apiVersion: v1
 kind: ServiceAccount
@@ -33,4 +34,5 @@ subjects:
   - kind: ServiceAccount
     name: {{ include "dr.account" . }}
     namespace: {{ .Release.Namespace }}
+{{- end }}
 {{- end }}

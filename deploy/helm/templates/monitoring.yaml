@@ -1,3 +1,4 @@
+{{- if include "dr.hasService" . }}
 {{- if .Values.serviceMonitor.enabled }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
@@ -17,7 +18,7 @@ spec:
       interval: {{ .Values.serviceMonitor.interval }}
       authorization:
         credentials:
-          name: {{ include "dr.secret" . }}
+          name: {{ include "dr.discovers" . | empty | ternary (include "dr.secret" .) (printf "%s-keys" .Release.Name) }}
           key: {{ dig "login" "tokenFile" "" .Values.config.service | required "config.service.login.tokenFile is missing: Prometheus needs that token to read the metrics" | base }}
       {{- with .Values.serviceMonitor.tlsConfig }}
       tlsConfig: {{- toYaml . | nindent 8 }}
@@ -32,4 +33,5 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels: {{- toYaml .Values.prometheusRule.labels | nindent 4 }}
 spec: {{- .Files.Get "files/dr.rules.yaml" | trim | nindent 2 }}
+{{- end }}
 {{- end }}

@@ -1,3 +1,4 @@
+{{- if include "dr.hasService" . }}
 {{- if .Values.networkPolicy.enabled }}
 # Allows only the traffic listed here, to and from the service. The kubelet's probes are always allowed.
 apiVersion: networking.k8s.io/v1
@@ -35,6 +36,13 @@ spec:
         - {port: 4317}    # an OpenTelemetry collector, over gRPC
         - {port: 4318}    # an OpenTelemetry collector, over HTTP
         {{- with .Values.networkPolicy.extraEgressPorts }}{{ toYaml . | nindent 8 }}{{ end }}
+    {{- if include "dr.hasNodeAccess" . }}
+    - to:
+        - podSelector:
+            matchLabels: {app: {{ .Release.Name }}-node-access}
+      ports:
+        - {port: 2222}
+    {{- end }}
     {{- $blocks := dict "podIdentity" (list "169.254.170.23/32" "fd00:ec2::23/128") "instanceRole" (list "169.254.169.254/32" "fd00:ec2::254/128") }}
     {{- with get $blocks .Values.networkPolicy.awsCredentials }}
     # AWS credentials for the store
@@ -45,4 +53,5 @@ spec:
       ports:
         - {port: 80}
     {{- end }}
+{{- end }}
 {{- end }}

@@ -1,6 +1,8 @@
+{{- if include "dr.hasService" . }}
 {{- $name := include "dr.service" . }}
 {{- $scheme := include "dr.scheme" . | upper }}
-{{- $several := gt (int .Values.replicas) 1 -}}
+{{- $discovers := include "dr.discovers" . }}
+{{- $several := gt (int .Values.replicas) 1 }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -20,10 +22,16 @@ spec:
   template:
     metadata:
       labels: {app: {{ $name }}}
-      {{- if not .Values.existingConfigMap }}
+      {{- $isGiven := not (or .Values.existingConfigMap $discovers) }}
+      {{- if or $isGiven .Values.credentials }}
       annotations:
+        {{- if $isGiven }}
         # a changed configuration restarts the service
         checksum/config: {{ toYaml .Values.config | sha256sum | quote }}
+        {{- end }}
+        {{- with .Values.credentials }}
+        checksum/credentials: {{ sha256sum . | quote }}
+        {{- end }}
       {{- end }}
     spec:
       serviceAccountName: {{ include "dr.account" . }}
@@ -49,7 +57,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: dr-service
-          image: "{{ .Values.image.repository }}:{{ required "image.tag is missing: set it to the tag of the image that you pushed" .Values.image.tag }}"
+          image: {{ include "dr.image" . | quote }}
           {{- with .Values.image.pullPolicy }}
           imagePullPolicy: {{ . }}
           {{- end }}
@@ -86,14 +94,28 @@ spec:
             {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
         - name: configuration
-          configMap: {name: {{ .Values.existingConfigMap | default .Release.Name }}}
-        - name: keys
-          secret: {secretName: {{ include "dr.secret" . }}, defaultMode: 0440}
-        - name: state
-          {{- if $several }}
-          emptyDir: {}
+          {{- if $discovers }}
+          # the pod waits until the Job has written this key
+          secret: {secretName: {{ .Release.Name }}-keys, items: [{key: dr.yaml, path: dr.yaml}], defaultMode: 0440}
           {{- else }}
+          configMap: {name: {{ .Values.existingConfigMap | default .Release.Name }}}
+          {{- end }}
+        - name: keys
+          {{- if or $discovers .Values.credentials }}
+          projected:
+            defaultMode: 0440
+            sources: {{- include "dr.givenFiles" . | trim | nindent 14 }}
+              {{- if $discovers }}
+              - secret: {name: {{ .Release.Name }}-keys}
+              {{- end }}
+          {{- else }}
+          secret: {secretName: {{ include "dr.secret" . }}, defaultMode: 0440}
+          {{- end }}
+        - name: state
+          {{- if include "dr.hasClaim" . }}
           persistentVolumeClaim: {claimName: {{ .Release.Name }}-state}
+          {{- else }}
+          emptyDir: {}
           {{- end }}
         - name: temporary
           emptyDir: {}
@@ -112,3 +134,4 @@ spec:
   {{- end }}
   ports:
     - {name: http, port: 80, targetPort: http, protocol: TCP}
+{{- end }}

@@ -1,4 +1,4 @@
-{{- if le (int .Values.replicas) 1 }}
+{{- if include "dr.hasClaim" . }}
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

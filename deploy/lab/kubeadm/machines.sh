@@ -6,7 +6,24 @@ address_of() { echo "$NETWORK.$((10 + $1))"; }
 run_on() {
   local number="$1"
   shift
-  ssh_as_root "$(address_of "$number")" "$@"
+  if [ -e "$(folder_of "node$number")/no-sshd" ]; then
+    enter "$number" "$@"
+  else
+    ssh_as_root "$(address_of "$number")" "$@"
+  fi
+}
+
+# Runs a command in the machine's namespaces, without a login.
+enter() {
+  local nspawn
+  read -r nspawn _ <"$(folder_of "node$1")/process"
+  shift
+  nsenter --all --target "$(children_of "$nspawn" | xargs)" env -i HOME=/root PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin bash -c "$*"
+}
+
+stop_sshd() {
+  touch "$(folder_of "node$1")/no-sshd"
+  run_on "$1" systemctl mask --quiet --now ssh.service ssh.socket </dev/null
 }
 
 # One cgroup per controller, below the caller's own. The list is stored because the next caller may be in another cgroup.

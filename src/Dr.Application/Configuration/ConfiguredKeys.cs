@@ -11,12 +11,7 @@ public sealed class ConfiguredKeys(DrConfiguration configuration, Func<string, s
     /// <exception cref="KeyException">None is configured, it cannot be read, or this configuration does not trust it.</exception>
     public SigningKey ReadSigningKey()
     {
-        var reference =
-            configuration.Signing.Key
-            ?? throw new KeyException(
-                $"{configuration.File} names no signing key",
-                "create one with `dr-service keygen --signing-only`, and set signing.key to its path"
-            );
+        var reference = configuration.Signing.Key ?? throw NoSigningKey();
         var folder = Path.GetDirectoryName(reference.ToString());
         var text = reference.ReadText(
             "the signing key",
@@ -67,6 +62,17 @@ public sealed class ConfiguredKeys(DrConfiguration configuration, Func<string, s
                 "add at least one under recipients; `dr-service keygen` creates an identity and prints its recipient"
             );
     }
+
+    private KeyException NoSigningKey() =>
+        configuration is { Kit: { } kit, Release: { } release }
+            ? new(
+                $"cannot store a backup: the Secret {release.Namespace}/{release.Secret.Name} cannot be read, or has no signing key that {kit.File} trusts",
+                $"use an administrator's kubeconfig; if Dr was installed again, run `dr-service init --kit {kit.File}`, or use the kit that it has written"
+            )
+            : new(
+                $"{configuration.File} names no signing key",
+                "create one with `dr-service keygen --signing-only`, and set signing.key to its path"
+            );
 
     // Otherwise a backup would succeed, its point would not be trusted, and the next one would be due at once, until the store is full.
     private void RefuseUntrusted(TrustedKey key, SecretReference reference)

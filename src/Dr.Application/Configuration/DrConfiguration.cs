@@ -47,6 +47,9 @@ public sealed record DrConfiguration
     /// <summary>Null unless it was read from a rescue kit, which then has all keys.</summary>
     public RescueKit? Kit { get; init; }
 
+    /// <summary>Null unless the Job of the Helm chart has written it.</summary>
+    public HelmRelease? Release { get; init; }
+
     /// <summary>The folder for journals and reports of runs.</summary>
     public required string State { get; init; }
 
@@ -155,7 +158,7 @@ public sealed record DrConfiguration
         };
     }
 
-    internal DrConfiguration WithState(string state) =>
+    public DrConfiguration WithState(string state) =>
         this with
         {
             State = state,
@@ -181,6 +184,7 @@ public sealed record DrConfiguration
         var configuration = new DrConfiguration
         {
             File = path,
+            Release = root.Optional<HelmRelease?>(HelmRelease.Key, HelmRelease.Parse, null),
             Clusters = root.List("clusters", section => ClusterOptions.Bind(section, schedule, modules)),
             Store = StoreOptions.Bind(root.RequiredSection("store")),
             Signing = SigningOptions.Bind(root.SectionOrEmpty("signing")),

@@ -18,7 +18,7 @@ public sealed record WrittenKit(
     IReadOnlyList<string> Stores
 )
 {
-    private const string FileName = "kit.json";
+    public const string FileName = "kit.json";
 
     // The kit is usually written by root, and the service has an account of its own.
     private const UnixFileMode Readable =
@@ -59,14 +59,25 @@ public sealed record WrittenKit(
     {
         try
         {
-            return
-                Find(configuration) is { } kit && kit.FindLacking(configuration, cluster, variable) is [_, ..] lacking
+            var kit = Find(configuration);
+            if (kit is null && configuration is { Release: not null, Kit: null })
+            {
+                return new Finding(
+                    Severity.Warning,
+                    Codes.Kit.Outdated,
+                    $"{cluster.Name}",
+                    "no rescue kit was written, so the backups cannot be restored without this cluster",
+                    $"on your own machine, run `dr-service kit --release {configuration.Release} --from FILE` with the recovery identity"
+                );
+            }
+
+            return kit is not null && kit.FindLacking(configuration, cluster, variable) is [_, ..] lacking
                 ? new Finding(
                     Severity.Warning,
                     Codes.Kit.Outdated,
                     $"{cluster.Name}",
                     $"the rescue kit of {HumanText.Time(kit.WrittenAt)} lacks {string.Join("; ", lacking)}",
-                    "fetch the kit from the safe, write it again with `dr-service kit --to FILE`, and replace its copies"
+                    $"fetch the kit from the safe, write it again with `dr-service kit {(configuration.Release is { } release ? $"--release {release} " : "")}--to FILE`, and replace its copies"
                 )
                 : null;
         }
@@ -112,10 +123,12 @@ public sealed record WrittenKit(
 
     // The packaged service must see what root has recorded.
     private static string FileOf(DrConfiguration configuration) =>
-        Path.Combine(
-            configuration.State == StateFolder.OfService ? StateFolder.SystemWide : configuration.State,
-            FileName
-        );
+        configuration.Release is not null
+            ? HelmRelease.PathOf(configuration, FileName)
+            : Path.Combine(
+                configuration.State == StateFolder.OfService ? StateFolder.SystemWide : configuration.State,
+                FileName
+            );
 
     private List<string> FindLacking(
         DrConfiguration configuration,

@@ -16,7 +16,9 @@ public static class YamlQuoting
 
     public static string List(IEnumerable<string> values) => $"[{string.Join(", ", values.Select(Text))}]";
 
-    /// <summary>The <c>ssh:</c> mapping for the options <c>--ssh-user</c> and <c>--sudo</c>.</summary>
+    /// <summary>The <c>ssh:</c> mapping for the options <c>--ssh-user</c>, <c>--sudo</c> and <c>--daemonset</c>.</summary>
     public static string Ssh(SshAccess access) =>
-        $"{{{(access.User is { } user ? $"user: {Text(user)}, " : "")}sudo: {(access.Sudo ? "true" : "false")}}}";
+        access.DaemonSet is { } daemonSet
+            ? $"{{daemonSet: {daemonSet}{(daemonSet.Kubeconfig is { } file ? $", kubeconfig: {Text(file)}" : "")}}}"
+            : $"{{{(access.User is { } user ? $"user: {Text(user)}, " : "")}sudo: {(access.Sudo ? "true" : "false")}}}";
 }

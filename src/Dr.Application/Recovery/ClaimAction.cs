@@ -2,6 +2,7 @@ using Dr.Distributions.Planning;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;

@@ -1,6 +1,6 @@
 using Dr.Application.Configuration;
 using Dr.Errors;
-using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Measurements;
 using Dr.Modules.Restores;
 using Dr.Modules.Sources;

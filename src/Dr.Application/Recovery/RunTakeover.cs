@@ -2,6 +2,7 @@ using System.Globalization;
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Json;
 using Dr.Modules.Restores;
 using Dr.Modules.Sources;

@@ -42,7 +42,9 @@ public sealed record ApplicationReport(
 
         // The packaged service must own what a backup writes.
         var account =
-            isSystemWide && new ServerPrograms(null).Find(null, "as-dr-service") is not null ? "as-dr-service " : "";
+            configuration.Release is { } release ? $"{release.Exec} "
+            : isSystemWide && new ServerPrograms(null).Find(null, "as-dr-service") is not null ? "as-dr-service "
+            : "";
         var options = (configuration.Clusters.Count > 1 ? $" --cluster {Cluster}" : "") + (given ?? file);
         return this with
         {

@@ -80,7 +80,9 @@ public sealed class RestoreReach(DrConfiguration configuration, ClusterOptions c
             );
         }
 
-        return seen.With(findings.Distinct()).With(WrittenKit.Check(configuration, cluster, environment.Variable));
+        return seen.With(findings.Distinct())
+            .With(WrittenKit.Check(configuration, cluster, environment.Variable))
+            .With(SetupState.Check(configuration, cluster, seen.At));
     }
 
     private IReadOnlyList<string> SourcesOf(ClusterProtection seen) =>

@@ -19,4 +19,16 @@ public sealed record SshAccess(string Address)
 
     /// <summary>Commands run as root by <c>sudo -n</c>.</summary>
     public bool Sudo { get; init; }
+
+    /// <summary>If set, the machine is a node, and is reached through its pod. Only <see cref="Address"/> applies then.</summary>
+    public NodeDaemonSet? DaemonSet { get; init; }
+
+    /// <summary>The same, with another login to the API server for its <see cref="DaemonSet"/>.</summary>
+    public SshAccess Through(string? kubeconfig, string? context) =>
+        DaemonSet is null
+            ? this
+            : this with
+            {
+                DaemonSet = DaemonSet with { Kubeconfig = kubeconfig, Context = context },
+            };
 }

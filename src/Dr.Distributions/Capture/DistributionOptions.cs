@@ -1,7 +1,7 @@
 using Dr.Capture;
 using Dr.Distributions.Model;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KeyMaterial;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Infrastructure.Yaml;
 using Dr.Modules.Checks;
 using Dr.Modules.Sources;

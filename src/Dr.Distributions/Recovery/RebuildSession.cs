@@ -2,6 +2,7 @@ using Dr.Distributions.Model;
 using Dr.Distributions.Planning;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.NodeAccess;
 using Dr.LiveCluster.Rebuild;
 using Dr.Modules.Topology;
 using Dr.Recovery;

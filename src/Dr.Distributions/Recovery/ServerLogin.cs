@@ -3,6 +3,7 @@ using Dr.Distributions.Planning;
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 

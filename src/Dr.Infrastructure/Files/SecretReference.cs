@@ -2,7 +2,7 @@ using Dr.Errors;
 
 namespace Dr.Infrastructure.Files;
 
-/// <summary>Where a secret is: a file that only its owner can read, or an environment variable. Never the secret.</summary>
+/// <summary>Where a secret is: a file that only its owner can read, or an environment variable. It never prints the secret.</summary>
 public sealed record SecretReference
 {
     /// <summary>Names the folder in which a service manager passes secrets.</summary>
@@ -20,7 +20,13 @@ public sealed record SecretReference
 
     private readonly string _place;
 
-    private SecretReference(string place) => _place = place;
+    private readonly string? _text;
+
+    private SecretReference(string place, string? text = null)
+    {
+        _place = place;
+        _text = text;
+    }
 
     /// <param name="text">A path, or <c>env:NAME</c>.</param>
     /// <param name="file">The configuration file: relative paths begin at its folder.</param>
@@ -31,6 +37,9 @@ public sealed record SecretReference
 
     /// <summary>The secret that an environment variable holds.</summary>
     public static SecretReference OfVariable(string name) => new($"{VariablePrefix}{name}");
+
+    /// <summary>A secret that was read from a cluster, and is written to no file.</summary>
+    public static SecretReference OfText(string place, string text) => new(place, text);
 
     /// <summary>The path that a text in a configuration file means: relative to that file, <c>~/</c> is the user's home.</summary>
     public static string PathFrom(string text, string file) =>
@@ -48,6 +57,11 @@ public sealed record SecretReference
         string missing = "create the file and `chmod 600` it, or correct the path"
     )
     {
+        if (_text is not null)
+        {
+            return _text;
+        }
+
         if (!_place.StartsWith(VariablePrefix, StringComparison.Ordinal))
         {
             var text = KeyFile.ReadText(what, _place, missing);

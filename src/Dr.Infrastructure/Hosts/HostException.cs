@@ -8,4 +8,7 @@ public class HostException(string message, string hint, Exception? innerExceptio
 {
     /// <summary>Whether the host could not be reached. This may be temporary, as during a reboot.</summary>
     public bool IsUnreachable { get; init; }
+
+    /// <summary>Whether the command has not started, and another attempt may succeed.</summary>
+    internal bool MayBeRetried { get; init; }
 }

@@ -36,6 +36,15 @@ public sealed class SshCommandLine(string name, SshAccess access, string program
     // A connection outlives its process. Another process may be in another network, where the same address is another machine.
     private static readonly string s_process = $"{Environment.ProcessId} {TimeProvider.System.GetTimestamp()}";
 
+    /// <summary>For the pod of a <see cref="NodeDaemonSet"/>: the node that it must be on. Otherwise null.</summary>
+    internal string? Node { get; init; }
+
+    // All those pods have one host key, and the address of a deleted pod may go to that of another node.
+    private string NodeGuard =>
+        Node is null
+            ? ""
+            : $$"""[ "$DR_NODE" = {{Quote(Node)}} ] || { echo 'the pod is on another node' >&2; exit 255; }; """;
+
     /// <param name="arguments">The remote command; each argument arrives unchanged.</param>
     /// <param name="forward">See <see cref="HostCommand.Forward"/>.</param>
     public IReadOnlyList<string> Of(
@@ -55,7 +64,7 @@ public sealed class SshCommandLine(string name, SshAccess access, string program
             .. Options(),
             "--",
             access.Address,
-            $"exec {string.Join(' ', remote.Select(Quote))}",
+            $"{NodeGuard}exec {string.Join(' ', remote.Select(Quote))}",
         ];
     }
 
@@ -76,6 +85,8 @@ public sealed class SshCommandLine(string name, SshAccess access, string program
         [
             "-T",
             "-x",
+            // The user's configuration may send every connection through a bastion.
+            .. Node is null ? Array.Empty<string>() : ["-F", "/dev/null"],
             .. Settings().SelectMany(setting => (string[])["-o", setting]),
             .. access.User is { } user ? ["-l", user] : Array.Empty<string>(),
             .. access.Port is { } port ? ["-p", $"{port}"] : Array.Empty<string>(),
@@ -114,7 +125,7 @@ public sealed class SshCommandLine(string name, SshAccess access, string program
             : ["ControlMaster=auto", "ControlPersist=60", $"ControlPath={folder}/dr-{way}-%C"];
 
     // Access to the socket gives a login, so both folders are private to the user.
-    private static string ControlFolder()
+    internal static string ControlFolder()
     {
         if (
             Environment.GetEnvironmentVariable("XDG_RUNTIME_DIR") is { Length: > 0 } runtime

@@ -69,6 +69,7 @@ public static class SshFailure
         )
         {
             IsUnreachable = expected is null or Nameless,
+            MayBeRetried = expected is not ForwardRefused,
         };
     }
 

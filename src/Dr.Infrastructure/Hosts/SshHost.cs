@@ -14,7 +14,14 @@ namespace Dr.Infrastructure.Hosts;
 /// If the connection breaks, the command fails here but may keep running there. One that had not started is tried again. Exit code 255 of a
 /// command arrives as 254. Without a terminal, any prompt (a passphrase, an unknown host key, sudo's password) fails with a hint.
 /// </remarks>
-internal sealed partial class SshHost(string name, SshAccess access, TimeProvider clock, string program = "ssh") : IHost
+/// <param name="node">See <see cref="SshCommandLine.Node"/>.</param>
+internal sealed partial class SshHost(
+    string name,
+    SshAccess access,
+    TimeProvider clock,
+    string program = "ssh",
+    string? node = null
+) : IHost
 {
     private const char Mark = '\u0001';
 
@@ -46,7 +53,7 @@ internal sealed partial class SshHost(string name, SshAccess access, TimeProvide
         done
         """;
 
-    private readonly SshCommandLine _line = new(name, access, program);
+    private readonly SshCommandLine _line = new(name, access, program) { Node = node };
 
     public string Name => name;
 

@@ -31,6 +31,9 @@ public sealed record ApiRequest(string Attempted, HttpMethod Method, string Path
     /// <summary>Null for the connection's default.</summary>
     public TimeSpan? OutageTimeout { get; init; }
 
+    /// <summary>If set, the connection becomes a WebSocket, see <see cref="ApiResponse.ToWebSocketAsync"/>.</summary>
+    public string? WebSocketProtocol { get; init; }
+
     public static ApiRequest Get(string attempted, string path) => new(attempted, HttpMethod.Get, path);
 
     public HttpRequestMessage ToMessage(Uri server)
@@ -38,6 +41,16 @@ public sealed record ApiRequest(string Attempted, HttpMethod Method, string Path
         // A server behind Rancher has a path prefix.
         var message = new HttpRequestMessage(Method, new Uri(server.AbsoluteUri.TrimEnd('/') + Path));
         message.Headers.TryAddWithoutValidation("Accept", Accept);
+        if (WebSocketProtocol is not null)
+        {
+            message.Headers.Add("Connection", "Upgrade");
+            message.Headers.Add("Upgrade", "websocket");
+            message.Headers.Add("Sec-WebSocket-Version", "13");
+            message.Headers.Add("Sec-WebSocket-Protocol", WebSocketProtocol);
+            // The key only keeps caches from answering, and none is inside TLS.
+            message.Headers.Add("Sec-WebSocket-Key", Convert.ToBase64String(new byte[16]));
+        }
+
         if (Body is { } body)
         {
             message.Content = new ReadOnlyMemoryContent(body);

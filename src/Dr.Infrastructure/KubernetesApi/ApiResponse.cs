@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using System.Net.WebSockets;
 
 namespace Dr.Infrastructure.KubernetesApi;
 
@@ -44,6 +45,13 @@ public sealed class ApiResponse(HttpResponseMessage response, StallWatch watch) 
         }
 
         return buffer.AsMemory(0, filled);
+    }
+
+    /// <summary>For a request with <see cref="ApiRequest.WebSocketProtocol"/>. It has no time limit.</summary>
+    public async Task<WebSocket> ToWebSocketAsync()
+    {
+        watch.Pause();
+        return WebSocket.CreateFromStream(await response.Content.ReadAsStreamAsync(), new WebSocketCreationOptions());
     }
 
     public void Dispose()

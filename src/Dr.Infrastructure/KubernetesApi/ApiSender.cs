@@ -118,7 +118,11 @@ internal sealed class ApiSender(
 
     private async Task ThrowUnlessGoodAsync(ApiRequest request, ApiResponse response)
     {
-        if (response.Status is >= HttpStatusCode.OK and < HttpStatusCode.MultipleChoices)
+        if (
+            response.Status
+            is HttpStatusCode.SwitchingProtocols
+                or (>= HttpStatusCode.OK and < HttpStatusCode.MultipleChoices)
+        )
         {
             return;
         }

@@ -21,7 +21,20 @@ public static class SshSection
                 IdentityFile = own.OptionalPath("identityFile") ?? otherwise.IdentityFile,
                 HostKey = own.Optional<string?>("hostKey", HostKey, null),
                 Sudo = own.Optional("sudo", YamlValues.Boolean, otherwise.Sudo),
+                DaemonSet = ReadDaemonSet(own) ?? otherwise.DaemonSet,
             };
+
+    private static NodeDaemonSet? ReadDaemonSet(YamlSection section)
+    {
+        var daemonSet = section.Optional<NodeDaemonSet?>("daemonSet", NodeDaemonSet.Parse, null);
+        var kubeconfig = section.OptionalPath("kubeconfig");
+        if (kubeconfig is not null && !section.Has("daemonSet"))
+        {
+            section.Problem("kubeconfig", "applies only to 'daemonSet'");
+        }
+
+        return daemonSet is null ? null : daemonSet with { Kubeconfig = kubeconfig };
+    }
 
     private static string HostKey(string text) =>
         text.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [var type, var key, ..]

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Json;
 using Dr.Recovery;
 using Dr.Recovery.Running;

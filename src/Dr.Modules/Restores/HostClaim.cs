@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Json;
 using Dr.Modules.Topology;
 using Dr.Recovery;

@@ -2,6 +2,7 @@ using System.Net;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Recovery;
 
 namespace Dr.Modules.Topology;

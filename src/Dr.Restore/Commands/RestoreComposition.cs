@@ -14,6 +14,7 @@ using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Restore.Views;
 using Dr.Runs;
+using Dr.Sources.Volumes.Planning;
 using Dr.Stores;
 
 namespace Dr.Restore.Commands;
@@ -29,6 +30,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
     private readonly InputFile _input = new(() => Path.Combine(StateFolderPath(invocation), "unpacked"));
     private PointSandbox? _sandbox;
     private IObjectStore? _store;
+    private DrConfiguration? _forBackups;
 
     /// <summary>Whether a plan is only shown, and never run.</summary>
     public bool IsPreview { get; init; }
@@ -53,15 +55,18 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         );
 
     /// <summary>Computes a plan, and shows the progress of that.</summary>
-    public Task<RestorePlan> PlanAsync(
+    public async Task<RestorePlan> PlanAsync(
         Inventory inventory,
         RestoreSource source,
         IReadOnlyList<string> only,
         CancellationToken cancellationToken
-    ) =>
-        invocation.WithProgressAsync(progress =>
+    )
+    {
+        await AddReleaseAsync(inventory, cancellationToken);
+        return await invocation.WithProgressAsync(progress =>
             Restoring(progress).PlanAsync(inventory, source, only, cancellationToken)
         );
+    }
 
     /// <exception cref="DrException">The file is wrong, or lacks a host that <c>--accept</c> names.</exception>
     public Inventory ReadInventory(Option<string> file)
@@ -100,8 +105,10 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         RestorePlan plan,
         string? cluster,
         CancellationToken cancellationToken
-    ) =>
-        plan.Origin.Replaced is { } members
+    )
+    {
+        await AddReleaseAsync(plan.Inventory, cancellationToken);
+        return plan.Origin.Replaced is { } members
             ? new RestoreSource.FromMembers(members.Split(','))
             : await SourceAsync(
                 plan.Origin.Point?.ToString(),
@@ -119,6 +126,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
                         ),
                 cancellationToken
             );
+    }
 
     /// <summary>Runs the restore, prints the report, and returns its outcome.</summary>
     public async Task<ErrorCode?> RestoreAsync(Func<ClusterRestore, Task<RestoreReport>> restore)
@@ -179,9 +187,23 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         (_store as IDisposable)?.Dispose();
     }
 
+    private async Task AddReleaseAsync(Inventory inventory, CancellationToken cancellationToken)
+    {
+        // Only a restore into a running cluster has a login.
+        if (inventory.Volumes is { Login: not null } target)
+        {
+            _forBackups = await ReleaseAccess.AddAsync(
+                invocation.ReadConfiguration(),
+                new() { Kubeconfig = target.Kubeconfig, Context = target.Context },
+                invocation.ProgramEnvironment,
+                cancellationToken
+            );
+        }
+    }
+
     private SourceContext OpenBackup(ClusterName name, IProgress<RunEvent> progress)
     {
-        var configuration = invocation.ReadConfiguration();
+        var configuration = _forBackups ?? invocation.ReadConfiguration();
         var environment = invocation.ProgramEnvironment;
         var cluster = configuration.Cluster($"{name}");
         _store ??= ConfiguredStore.Open(configuration.Store, environment);

@@ -16,7 +16,7 @@ internal sealed class InitCommand : DrCommand
 
     private readonly Option<string> _to = new("--to")
     {
-        Description = "the file to write; its directory is created if needed",
+        Description = "the file to write; its directory is created if needed. For a Helm release, the new kit",
         HelpName = "FILE",
         DefaultValueFactory = _ => ConfigurationFile.Name,
     };
@@ -48,12 +48,26 @@ internal sealed class InitCommand : DrCommand
                 "dr-service init --kit rescue-kit.tar --service --kubeconfig admin.conf",
                 "protect a rebuilt cluster, and keep its earlier backups"
             ),
+            new(
+                "dr-service init --kit rescue-kit.tar --release dr-system/dr",
+                "let a new Helm release continue those backups"
+            ),
             new("dr-service init", "write a template into the current directory"),
             new("dr-service init --to /etc/dr/dr.yaml", "write it to the default location of both programs"),
         ];
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
+        if (_discovery.FindRelease(invocation) is { } release)
+        {
+            return await _discovery.ContinueAsync(
+                invocation,
+                release,
+                invocation.IsGiven(_to) ? invocation.PathOf(_to) : null,
+                cancellationToken
+            );
+        }
+
         var named = (invocation.IsGiven(_to) ? null : _discovery.FindFile(invocation)) ?? invocation.PathOf(_to)!;
         // keygen takes a directory after --to, so accept one here too.
         var file = Directory.Exists(named) ? Path.Combine(named, ConfigurationFile.Name) : named;

@@ -2,6 +2,8 @@ using System.CommandLine;
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
+using Dr.Recovery;
+using Dr.Setup.Chart;
 using Dr.Setup.Continuation;
 using Dr.Setup.Discovery;
 
@@ -42,11 +44,34 @@ internal sealed class InitDiscovery
         Description =
             $"also set up the packaged service: {ConfigurationFile.SystemWide}, its secrets, its store and its SSH key",
     };
+    private readonly Option<string> _release = ReleaseOptions.Release(
+        "for --kit: let this Helm release continue the protection; default: that of the kit"
+    );
+
+    private readonly Option<string> _daemonSet = Text(
+        "--daemonset",
+        ReleaseOptions.HelpName,
+        "reach the nodes through this DaemonSet of the Helm chart, instead of their own SSH"
+    );
+
     private readonly SshOptions _ssh = new();
     private readonly Option<bool> _yes = new("--yes") { Description = "do not ask before the cluster is changed" };
 
     public IReadOnlyList<Option> Options =>
-        [_discover, _kit, _service, _kubeconfig, _name, _directory, _s3, _endpoint, .. _ssh.All, _yes];
+        [
+            _discover,
+            _kit,
+            _service,
+            _kubeconfig,
+            _name,
+            _directory,
+            _s3,
+            _endpoint,
+            .. _ssh.All,
+            _daemonSet,
+            _release,
+            _yes,
+        ];
 
     /// <exception cref="DrException">One of the options is given without <c>--discover</c> (<see cref="ErrorCode.Usage"/>).</exception>
     public bool IsWanted(Invocation invocation) =>
@@ -74,6 +99,52 @@ internal sealed class InitDiscovery
         return isRepeated ? ConfigurationFile.TryFind(null, invocation.ProgramEnvironment) : null;
     }
 
+    /// <returns>The release that is to continue the protection of <c>--kit</c>; null if a service on this machine is.</returns>
+    public HelmRelease? FindRelease(Invocation invocation)
+    {
+        var named = ReleaseOptions.Read(invocation, _release, HelmRelease.Parse);
+        var kit = invocation.PathOf(_kit);
+        var release =
+            named
+            ?? (
+                kit is null ? null : RescueKit.Read(kit).ToConfiguration(invocation.ProgramEnvironment.Variable).Release
+            );
+        return release is not null && (kit is null || IsForService(invocation))
+            ? throw new DrException(
+                ErrorCode.Usage,
+                $"the Helm release {release} is set up by its chart, and continued with --kit alone",
+                "install the chart, then run `dr-service init --kit FILE` without --service"
+            )
+            : release;
+    }
+
+    /// <param name="to">The new kit; null to replace the old one.</param>
+    public async Task<ErrorCode?> ContinueAsync(
+        Invocation invocation,
+        HelmRelease name,
+        string? to,
+        CancellationToken cancellationToken
+    )
+    {
+        var kit = RescueKit.Read(invocation.PathOf(_kit)!);
+        using var release = await ReleaseOptions.OpenAsync(
+            invocation,
+            name,
+            invocation.PathOf(_kubeconfig),
+            cancellationToken
+        );
+        var file = Directory.Exists(to) ? Path.Combine(to, RescueKit.Name) : to ?? kit.File;
+        var request = ReadRequest(invocation, file, discovers: false) with
+        {
+            Kubeconfig = release.Api.Options.Kubeconfig,
+        };
+        var report = await new ReleaseContinuation(kit, release, request, invocation.ProgramEnvironment).RunAsync(
+            cancellationToken
+        );
+        invocation.Write(report, console => InitText.Show(console, report));
+        return report.Problems.Count > 0 || report.Trial.HasFailed ? ErrorCode.Degraded : null;
+    }
+
     /// <returns>Null for exit code 0.</returns>
     public async Task<ErrorCode?> RunAsync(Invocation invocation, string file, CancellationToken cancellationToken)
     {
@@ -90,7 +161,7 @@ internal sealed class InitDiscovery
         var store = ReadStore(invocation);
         EnsureCanConfirm(invocation);
 
-        var setup = new DiscoverySetup(file, name, store, _ssh.Read(invocation), invocation.ProgramEnvironment)
+        var setup = new DiscoverySetup(file, name, store, ReadSsh(invocation), invocation.ProgramEnvironment)
         {
             ForService = IsForService(invocation),
             IsNamed = invocation.IsGiven(_name),
@@ -164,9 +235,15 @@ internal sealed class InitDiscovery
             discovers ? ReadKubeconfig(invocation) : null,
             invocation.Value(_name),
             NamesStore(invocation) ? ReadStore(invocation) : null,
-            _ssh.All.Any(invocation.IsGiven) ? _ssh.Read(invocation) : null,
+            _ssh.All.Append(_daemonSet).Any(invocation.IsGiven) ? ReadSsh(invocation) : null,
             IsForService(invocation)
         );
+
+    private SshAccess ReadSsh(Invocation invocation) =>
+        _ssh.Read(invocation) with
+        {
+            DaemonSet = ReleaseOptions.Read(invocation, _daemonSet, NodeDaemonSet.Parse),
+        };
 
     private bool IsForService(Invocation invocation) => invocation.Value(_service);
 

@@ -117,7 +117,7 @@ internal static class InitText
         List(console, heading, changes);
     }
 
-    private static void List(IAnsiConsole console, string heading, IReadOnlyList<string> lines)
+    public static void List(IAnsiConsole console, string heading, IReadOnlyList<string> lines)
     {
         if (lines.Count > 0)
         {

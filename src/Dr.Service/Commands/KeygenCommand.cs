@@ -77,7 +77,7 @@ internal sealed class KeygenCommand : DrCommand
             console.Heading("Identity");
             console.Facts(
                 ("private", $"{identity.IdentityFile}   decrypts every point encrypted to it"),
-                ("recipient", $"{identity.Recipient}   dr.yaml: clusters[].recipients")
+                ("recipient", $"{identity.Recipient}   dr.yaml: clusters[].recipients; Helm: recipient")
             );
             console.WriteLine();
             if (keys.Signing is null)

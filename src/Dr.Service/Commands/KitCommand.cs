@@ -5,6 +5,7 @@ using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Files;
 using Dr.Pipelines.Age;
+using Dr.Setup.Chart;
 using Dr.Setup.Keys;
 using Spectre.Console;
 
@@ -25,6 +26,16 @@ internal sealed class KitCommand : DrCommand
         HelpName = "FILE",
     };
 
+    private readonly Option<string> _release = ReleaseOptions.Release(
+        "write the kit of this Helm release, on a machine outside its cluster"
+    );
+
+    private readonly Option<string> _kubeconfig = new("--kubeconfig")
+    {
+        Description = "for --release: an administrator's kubeconfig; default: as for kubectl",
+        HelpName = "FILE",
+    };
+
     public KitCommand(ProgramEnvironment environment)
         : base(
             environment,
@@ -34,6 +45,8 @@ internal sealed class KitCommand : DrCommand
     {
         Options.Add(_to);
         Options.Add(_from);
+        Options.Add(_release);
+        Options.Add(_kubeconfig);
     }
 
     public override IReadOnlyList<Example> Examples =>
@@ -43,13 +56,51 @@ internal sealed class KitCommand : DrCommand
                 "dr-service kit --to /media/safe/rescue-kit.tar",
                 "update the kit from the safe, keeping its identities"
             ),
+            new("dr-service kit --release dr-system/dr --from identity.age", "write the kit of a Helm release"),
         ];
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var configuration = invocation.ReadConfiguration();
+        if (ReleaseOptions.Read(invocation, _release, HelmRelease.Parse) is not { } name)
+        {
+            var own = invocation.ReadConfiguration();
+            if (own.Release is not null || invocation.IsGiven(_kubeconfig))
+            {
+                throw new DrException(
+                    ErrorCode.Usage,
+                    "the kit of a Helm release is written with --release, outside its cluster",
+                    $"on your own machine, run `dr-service kit --release {own.Release?.ToString() ?? ReleaseOptions.HelpName} --from FILE`"
+                );
+            }
+
+            return await WriteAsync(invocation, own, null, cancellationToken);
+        }
+
+        using var release = await ReleaseOptions.OpenAsync(
+            invocation,
+            name,
+            invocation.PathOf(_kubeconfig),
+            cancellationToken
+        );
+        return await WriteAsync(
+            invocation,
+            await release.AwaitSetupAsync(cancellationToken),
+            release,
+            cancellationToken
+        );
+    }
+
+    private async Task<ErrorCode?> WriteAsync(
+        Invocation invocation,
+        DrConfiguration configuration,
+        InstalledRelease? release,
+        CancellationToken cancellationToken
+    )
+    {
         var environment = invocation.ProgramEnvironment;
-        var named = invocation.PathOf(_to) ?? Path.GetDirectoryName(configuration.File)!;
+        var named =
+            invocation.PathOf(_to)
+            ?? (release is null ? Path.GetDirectoryName(configuration.File)! : environment.Directory);
         var file = Directory.Exists(named) ? Path.Combine(named, RescueKit.Name) : named;
 
         // The file that is replaced may have the only copy of an identity. Reading it also refuses any file that is not a kit.
@@ -73,13 +124,20 @@ internal sealed class KitCommand : DrCommand
             invocation.Warn(warning);
         }
 
+        if (release is not null)
+        {
+            await release.RecordKitAsync(configuration, [], cancellationToken);
+        }
+
+        var notes = release?.State.Notes ?? [];
         var trial = await KitTrial.RunAsync(RescueKit.Read(file), configuration, environment, cancellationToken);
         invocation.Write(
-            new Written(file, trial.Findings),
+            new Written(file, trial.Findings, notes),
             console =>
             {
                 console.WriteLine($"Wrote {file}. {trial.Describe()}");
                 console.Findings(trial.Findings);
+                InitText.List(console, "Not protected", notes);
             }
         );
         return trial.HasFailed ? ErrorCode.Degraded : null;
@@ -92,5 +150,5 @@ internal sealed class KitCommand : DrCommand
             ? RescueKit.Read(file).ReadIdentities()
             : Identity.ParseFile(KeyFile.ReadText("the identity", file, "correct the path"), file);
 
-    private sealed record Written(string File, IReadOnlyList<Finding> Findings);
+    private sealed record Written(string File, IReadOnlyList<Finding> Findings, IReadOnlyList<string> Notes);
 }

@@ -90,7 +90,7 @@ internal sealed class ContinuedAddresses(YamlEditor yaml, SetupFolder folder)
         }
         if (ssh is not null)
         {
-            SetSsh(place, cluster, ssh);
+            SetSsh(place, cluster, ssh.Through(NameOf(ConfigurationText.Kubeconfig), null));
         }
 
         // Another cluster may have the usual names.
@@ -111,6 +111,8 @@ internal sealed class ContinuedAddresses(YamlEditor yaml, SetupFolder folder)
         foreach (var login in cluster.Sources.Select(source => $"{place}.{source.Name}.ssh").Where(yaml.Has))
         {
             SetText($"{login}.user", ssh.User);
+            SetText($"{login}.daemonSet", ssh.DaemonSet?.ToString());
+            SetText($"{login}.kubeconfig", ssh.DaemonSet?.Kubeconfig);
             yaml.Set($"{login}.sudo", ssh.Sudo ? "true" : "false");
         }
     }

@@ -6,7 +6,6 @@ using Dr.Infrastructure.Files;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
-using Dr.Modules.Sources;
 using Dr.Pipelines.Age;
 using Dr.Runs;
 using Dr.Setup.Discovery;
@@ -136,18 +135,7 @@ public sealed class KitSetup(
         CancellationToken cancellationToken
     )
     {
-        var trial = await KitTrial.RunAsync(kit, found, environment, cancellationToken);
-        if (trial.Points == 0)
-        {
-            throw new DrException(
-                ErrorCode.Usage,
-                $"cannot continue with {kit.File}: it {(trial.Findings is [var first, ..] ? first.Message : $"finds no point in {found.Store.Settings.Describe(found.Store.Prefix)}")}",
-                trial.HasFailed
-                    ? "use the kit that belongs to these points"
-                    : "mount the store, or name its new place with --store-directory or --store-s3; a bucket needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
-            );
-        }
-
+        await ContinuedStore.RequirePointsAsync(kit, found, environment, cancellationToken);
         var newest = new Dictionary<ClusterName, RecoveryPoint>();
         foreach (var cluster in found.Clusters)
         {
@@ -222,7 +210,16 @@ public sealed class KitSetup(
     )
     {
         var written = RescueKit.Read(NewKit);
-        await OpenSharedDataAsync(configuration with { Kit = written }, cancellationToken);
+        var (problems, notes) = await ContinuedStore.OpenSharedDataAsync(
+            configuration with
+            {
+                Kit = written,
+            },
+            environment,
+            cancellationToken
+        );
+        _problems.AddRange(problems);
+        _notes.AddRange(notes);
         var check = await new InstallationCheck(configuration, environment, progress).RunAsync(
             configuration.Clusters,
             cancellationToken
@@ -246,31 +243,5 @@ public sealed class KitSetup(
         {
             IsServiceStarted = service is not null && _problems.Count == 0,
         };
-    }
-
-    // The service has no identity of the old points, so it could not do this itself.
-    private async Task OpenSharedDataAsync(DrConfiguration configuration, CancellationToken cancellationToken)
-    {
-        var store = ConfiguredStore.Open(configuration.Store, environment);
-        using var connections = store as IDisposable;
-        foreach (var cluster in configuration.Clusters)
-        {
-            var storage = ConfiguredStorage.Of(
-                store,
-                new(configuration.Store.Prefix, cluster.Name),
-                configuration,
-                environment
-            );
-            foreach (var module in SourceModules.Of(environment).OfType<IApplicationData>())
-            {
-                foreach (var failure in await module.AdmitSigningKeyAsync(storage, cancellationToken))
-                {
-                    // Data of a key that the kit lacks is not continued, and must not prevent new backups.
-                    (failure is KeyException ? _notes : _problems).Add(
-                        $"{module.Name} of {cluster.Name}: {failure.Message}; {failure.Hint}."
-                    );
-                }
-            }
-        }
     }
 }

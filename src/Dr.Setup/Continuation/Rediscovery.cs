@@ -61,16 +61,12 @@ internal sealed class Rediscovery(
             && uid != await KubeSystem.ReadUidAsync(api, cancellationToken)
         )
         {
-            throw new DrException(
-                ErrorCode.Usage,
-                $"{ClusterErrorMap.Name(api.Server)} is not the cluster of {(newest is null ? old.File : $"point {newest.Id}")}, nor was it rebuilt from its etcd",
-                $"check --kubeconfig; if this cluster has replaced that one, {hint}"
-            );
+            throw OtherCluster(api, newest is null ? old.File : $"point {newest.Id}", hint);
         }
         var found = await new ClusterDiscovery(api, Ssh, environment.Random).RunAsync(cancellationToken);
         var addresses = new ContinuedAddresses(yaml, folder) { KeepsOwnLogins = EarlierLogin is not null };
         var withReader = addresses.NeedsReader(old, cluster);
-        var changes = ClusterAccounts.ListChanges(withReader, ForService);
+        var changes = ClusterAccounts.ListChanges(withReader, ForService && Ssh.DaemonSet is null);
         await confirm(cluster.Name, found, changes);
         folder.Create(null);
         var logins = await new ClusterAccounts(api, withReader) { Earlier = EarlierLogin }.CreateAsync(
@@ -85,6 +81,13 @@ internal sealed class Rediscovery(
             logins.Notes
         );
     }
+
+    public static DrException OtherCluster(ApiClient api, string known, string hint) =>
+        new(
+            ErrorCode.Usage,
+            $"{ClusterErrorMap.Name(api.Server)} is not the cluster of {known}, nor was it rebuilt from its etcd",
+            $"check --kubeconfig; if this cluster has replaced that one, {hint}"
+        );
 
     private async Task<string?> FindEarlierUidAsync(CancellationToken cancellationToken)
     {

@@ -5,6 +5,7 @@ using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.NodeAccess;
 using Dr.LiveCluster.Nodes;
 using Dr.Modules.Topology;
 using Dr.Randomness;
@@ -169,7 +170,8 @@ internal sealed class ClusterDiscovery(ApiClient api, SshAccess ssh, IRandomSour
         };
     }
 
-    private IHost HostAt(string address) => HostSet.Reach(ssh, api.Clock, address);
+    private IHost HostAt(string address) =>
+        HostSet.Reach(ssh.Through(api.Options.Kubeconfig, api.Options.Context), api.Clock, address);
 
     private async Task<DiscoveredCluster> OfRancherAsync(
         DiscoveredCluster found,

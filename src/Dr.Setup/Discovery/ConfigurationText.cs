@@ -24,6 +24,9 @@ internal sealed record ConfigurationText(
     public const string EtcdCertificate = "keys/etcd-client.pem";
     public const string EtcdKey = "keys/etcd-client.key";
 
+    /// <summary>Whether the service runs in that cluster.</summary>
+    public bool IsInCluster { get; init; }
+
     public override string ToString() =>
         $"""
             {EditorSchema.Configuration.Line}
@@ -42,7 +45,7 @@ internal sealed record ConfigurationText(
                 volumes:
                   types: all
                   readerKubeconfig: {ReaderKubeconfig}    # for claims that no pod mounts; null starts no pod
-                  ssh: {YamlQuoting.Ssh(Ssh)}
+                  ssh: {Login}
             {Continuous}
                 # Who can open the recovery points.
                 recipients:
@@ -65,6 +68,8 @@ internal sealed record ConfigurationText(
 
             """;
 
+    private string Login => YamlQuoting.Ssh(IsInCluster ? Ssh : Ssh.Through(Kubeconfig, null));
+
     private string Continuous =>
         Cluster.Sqlite is not null
             ? ""
@@ -82,7 +87,7 @@ internal sealed record ConfigurationText(
                     # k3s keeps the keys of etcd in SQLite, which has no continuous protection.
                     etcd:
                       sqlite: {Text(sqlite.Path)}
-                      ssh: {$"{{address: {Text(sqlite.Server)}, {YamlQuoting.Ssh(Ssh)[1..]}"}
+                      ssh: {$"{{address: {Text(sqlite.Server)}, {Login[1..]}"}
 
                 """
         : Cluster.EtcdEndpoints.Count == 0 ? ""
@@ -94,7 +99,7 @@ internal sealed record ConfigurationText(
             {EtcdTls}{EtcdLogin}
             """;
 
-    private string EtcdLogin => Cluster.HasEtcdLogin ? $"      ssh: {YamlQuoting.Ssh(Ssh)}\n" : "";
+    private string EtcdLogin => Cluster.HasEtcdLogin ? $"      ssh: {Login}\n" : "";
 
     private string EtcdTls =>
         Cluster.EtcdCredentials is null
@@ -108,7 +113,7 @@ internal sealed record ConfigurationText(
                     # Certificate authorities, encryption keys and kubeadm's configuration, from the first control plane that answers.
                     kubeadm:
                       controlPlanes: {List(Cluster.ControlPlanes)}
-                      ssh: {YamlQuoting.Ssh(Ssh)}
+                      ssh: {Login}
                       recipients: [{Recovery}]    # only the identity in the safe opens the keys
 
                 """
@@ -119,7 +124,7 @@ internal sealed record ConfigurationText(
                 distribution:
                   name: {Cluster.Distribution}
                   servers: {List(Cluster.ControlPlanes)}
-                  ssh: {YamlQuoting.Ssh(Ssh)}
+                  ssh: {Login}
                   recipients: [{Recovery}]   # only the identity in the safe opens the token
 
             """;

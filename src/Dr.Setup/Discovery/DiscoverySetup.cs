@@ -49,7 +49,8 @@ public sealed class DiscoverySetup(
     private string Kit => _folder.PathOf(RescueKit.Name);
 
     /// <summary>What is created in the cluster.</summary>
-    public IReadOnlyList<string> Changes => ClusterAccounts.ListChanges(withReader: true, ForService);
+    public IReadOnlyList<string> Changes =>
+        ClusterAccounts.ListChanges(withReader: true, ForService && ssh.DaemonSet is null);
 
     /// <param name="confirm">Called before anything is changed; it throws to stop.</param>
     public async Task<SetupReport> RunAsync(

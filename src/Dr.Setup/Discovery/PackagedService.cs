@@ -93,6 +93,8 @@ internal sealed class PackagedService(DrConfiguration configuration, SshAccess s
             [ServiceLogins.Folder],
             cancellationToken
         );
+        // The DaemonSet has a key of its own.
+        machines = ssh.DaemonSet is null ? machines : [];
         var logins = new ServiceLogins(_host, ssh, environment.Clock);
         var gaps = await logins.SetUpAsync(machines, cancellationToken);
         Directory.CreateDirectory(Path.GetDirectoryName(DropIn)!);

@@ -1,5 +1,6 @@
 using Dr.Infrastructure.Files;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Recovery;
 
 namespace Dr.Setup.Discovery;

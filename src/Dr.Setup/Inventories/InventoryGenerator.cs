@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Dr.Distributions.Model;
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Manifests;
 using Dr.Modules.Topology;
 using Dr.Opening;

@@ -123,7 +123,7 @@ public sealed class RescueKitWriter(DrConfiguration configuration, ProgramEnviro
             )}, written {HumanText.Time(environment.Clock.GetUtcNow())}
 
             This file opens the backups, including the cluster's keys. Keep it offline, away from the site.
-            Write it again with `dr-service kit` after you change dr.yaml or a key.
+            Write it again with `dr-service kit{(configuration.Release is { } release ? $" --release {release}" : "")}` after you change dr.yaml or a key.
 
             The backups were in {configuration.Store.Settings.Describe(configuration.Store.Prefix)}.
             If they have moved, add --store-directory DIR or --store-s3 s3://BUCKET/PREFIX to each command.
@@ -141,7 +141,7 @@ public sealed class RescueKitWriter(DrConfiguration configuration, ProgramEnviro
 
             6. Protect the new cluster, with the old backups.
 
-                 dr-service init --kit /path/to/{RescueKit.Name} --service --kubeconfig admin.conf
+                 dr-service init --kit /path/to/{RescueKit.Name}{(configuration.Release is null ? " --service" : "")} --kubeconfig admin.conf
 
             For other clusters and smaller losses, read /usr/share/doc/dr/runbooks/README.md.
 

@@ -8,6 +8,7 @@ using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Sandboxes;
 using Dr.Modules.Topology;
 using Dr.Recovery;
@@ -38,30 +39,13 @@ public sealed class ToolsFetch(DrConfiguration configuration, ClusterOptions clu
     {
         using var key = new ConfiguredKeys(configuration, environment.Variable).ReadSigningKey();
         await StoredTools.UpdateAsync(configuration, cluster, environment, cancellationToken);
-        // Its one program has both servers inside.
-        if (cluster.Source<DistributionOptions>()?.Distribution == Distribution.K3s)
-        {
-            return [];
-        }
 
         var folder = new ToolFolder(cluster.Proof);
-        var etcd = cluster.Source<EtcdOptions>();
-        List<SshAccess> planes =
-        [
-            .. cluster.Source<KubeadmOptions>()?.ControlPlanes ?? [],
-            .. cluster.Source<DistributionOptions>()?.Servers ?? [],
-            .. cluster.Sources.SelectMany(source => source.HostLogins).Select(login => login.Ssh),
-        ];
-        var members = etcd is { Ssh: { } ssh }
-            ? etcd.Connection.Endpoints.Select(url => ssh with { Address = url.IdnHost })
-            : [];
-        List<(Tool Tool, byte[] Packed)> fetched =
-        [
-            .. etcd is null ? [] : await FetchAsync(Tool.Etcd, [.. members, .. planes], progress, cancellationToken),
-            .. cluster.Source<ObjectOptions>() is null
-                ? []
-                : await FetchAsync(Tool.ApiServer, planes, progress, cancellationToken),
-        ];
+        // The one program of k3s has both servers inside.
+        var fetched =
+            cluster.Source<DistributionOptions>()?.Distribution == Distribution.K3s
+                ? PackOwnApiServer()
+                : await FetchServersAsync(progress, cancellationToken);
         if (fetched.Count == 0)
         {
             return _findings;
@@ -109,6 +93,37 @@ public sealed class ToolsFetch(DrConfiguration configuration, ClusterOptions clu
             packed.ToArray()
         );
     }
+
+    private async Task<List<(Tool Tool, byte[] Packed)>> FetchServersAsync(
+        IProgress<RunEvent> progress,
+        CancellationToken cancellationToken
+    )
+    {
+        var etcd = cluster.Source<EtcdOptions>();
+        List<SshAccess> planes =
+        [
+            .. cluster.Source<KubeadmOptions>()?.ControlPlanes ?? [],
+            .. cluster.Source<DistributionOptions>()?.Servers ?? [],
+            .. cluster.Sources.SelectMany(source => source.HostLogins).Select(login => login.Ssh),
+        ];
+        var members = etcd is { Ssh: { } ssh }
+            ? etcd.Connection.Endpoints.Select(url => ssh with { Address = url.IdnHost })
+            : [];
+        return
+        [
+            .. etcd is null ? [] : await FetchAsync(Tool.Etcd, [.. members, .. planes], progress, cancellationToken),
+            .. cluster.Source<ObjectOptions>() is null
+                ? []
+                : await FetchAsync(Tool.ApiServer, planes, progress, cancellationToken),
+        ];
+    }
+
+    // Dr's image has one. The machine that restores takes it from the store.
+    private List<(Tool Tool, byte[] Packed)> PackOwnApiServer() =>
+        configuration.Release is not null
+        && new ServerPrograms(environment.Variable("PATH")).Find(null, Tool.ApiServer) is { } own
+            ? [Pack(own, new Tool(Tool.ApiServer, null, "Dr's image", "", 0))]
+            : [];
 
     // Some images have no etcdutl. etcdctl restores a snapshot only before 3.6.
     private void AddOwnEtcdutl(List<(Tool Tool, byte[] Packed)> fetched)

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Dr.Capture;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Nodes;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;

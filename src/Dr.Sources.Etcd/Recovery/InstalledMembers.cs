@@ -1,5 +1,6 @@
 using System.Net;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Etcd.Planning;

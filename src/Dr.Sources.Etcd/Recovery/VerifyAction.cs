@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Dr.Findings;
-using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Json;
 using Dr.Modules.Restores;
 using Dr.Recovery.Running;

@@ -1,4 +1,4 @@
-using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Topology;
 using Dr.Recovery.Running;
 using Dr.Sources.Etcd.Client.Wire;

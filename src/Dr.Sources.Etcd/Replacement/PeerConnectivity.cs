@@ -1,5 +1,5 @@
 using Dr.Findings;
-using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Measurements;
 using Dr.Modules.Topology;
 using Dr.Recovery;

@@ -3,6 +3,7 @@ using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KeyMaterial;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Infrastructure.Retrying;
 
 namespace Dr.Sources.Keys.Capture;

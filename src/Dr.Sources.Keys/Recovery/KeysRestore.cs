@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Dr.Errors;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KeyMaterial;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Json;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;

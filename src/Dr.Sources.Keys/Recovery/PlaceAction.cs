@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KeyMaterial;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Keys.Planning;

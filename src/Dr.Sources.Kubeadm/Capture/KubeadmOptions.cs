@@ -1,5 +1,5 @@
 using Dr.Capture;
-using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Infrastructure.Yaml;
 using Dr.Modules.Checks;
 using Dr.Modules.Sources;

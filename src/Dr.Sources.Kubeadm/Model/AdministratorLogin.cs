@@ -5,6 +5,7 @@ using Dr.Errors;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Infrastructure.Yaml;
 using Dr.Modules.Topology;
 using Dr.Recovery;

@@ -1,6 +1,7 @@
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KeyMaterial;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Measurements;
 using Dr.Modules.Restores;
 using Dr.Recovery;

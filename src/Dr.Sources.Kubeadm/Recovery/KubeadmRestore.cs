@@ -1,4 +1,4 @@
-using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.LiveCluster.Rebuild;
 using Dr.LiveCluster.Verification;
 using Dr.Modules.Restores;

@@ -3,6 +3,7 @@ using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Randomness;

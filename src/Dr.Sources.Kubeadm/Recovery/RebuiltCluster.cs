@@ -1,5 +1,6 @@
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.NodeAccess;
 using Dr.LiveCluster.Rebuild;
 using Dr.Modules.Topology;
 using Dr.Recovery;

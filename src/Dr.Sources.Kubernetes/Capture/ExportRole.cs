@@ -57,12 +57,7 @@ public static class ExportRole
         yield return Document("v1", "Namespace", new JsonObject { ["name"] = Namespace });
         yield return Document("v1", ServiceAccount, new JsonObject { ["name"] = Name, ["namespace"] = Namespace });
         var role = Document(RbacVersion, ClusterRole, new JsonObject { ["name"] = Name });
-        role["rules"] = new JsonArray([
-            .. types
-                .GroupBy(type => type.Group)
-                .OrderBy(group => group.Key, StringComparer.Ordinal)
-                .Select(group => Rule(group.Key, group.Select(type => type.Plural))),
-        ]);
+        role["rules"] = Rules(types);
         yield return role;
         var binding = Document(RbacVersion, "ClusterRoleBinding", new JsonObject { ["name"] = Name });
         binding["roleRef"] = new JsonObject
@@ -81,6 +76,14 @@ public static class ExportRole
         );
         yield return binding;
     }
+
+    public static JsonArray Rules(IEnumerable<ResourceType> types) =>
+        new([
+            .. types
+                .GroupBy(type => type.Group)
+                .OrderBy(group => group.Key, StringComparer.Ordinal)
+                .Select(group => Rule(group.Key, group.Select(type => type.Plural))),
+        ]);
 
     private static JsonObject Document(string version, string kind, JsonObject metadata) =>
         new()

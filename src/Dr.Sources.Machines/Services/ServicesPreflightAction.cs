@@ -1,5 +1,5 @@
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KeyMaterial;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Recovery.Running;
 using Dr.Sources.Machines.Planning;
 

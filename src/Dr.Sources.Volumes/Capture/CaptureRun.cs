@@ -1,6 +1,7 @@
 using Dr.Errors;
 using Dr.Modules.Sources;
 using Dr.Retention;
+using Dr.Runs;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;
 using Dr.Sources.Volumes.Restic;
@@ -18,6 +19,8 @@ internal sealed class CaptureRun(
     IReadOnlyList<CaptureEntry> earlier
 )
 {
+    private const int MaxAttempts = 3;
+
     private readonly SourceStorage _storage = context.RequiredStorage;
     private readonly DateTimeOffset _startedAt = context.Clock.GetUtcNow();
     private readonly List<CapturedVolume> _carried = [];
@@ -53,7 +56,7 @@ internal sealed class CaptureRun(
                 repository,
                 cancellationToken
             );
-            var results = await copy.RunAsync(restics, checksPacks: kind == CaptureKind.Manual, cancellationToken);
+            var results = await CopyAsync(copy, restics, cancellationToken);
             var capture = await CommitAsync(site, copy, results, FailureOf(results), cancellationToken);
             await EndMarkersAsync(copy, cancellationToken);
             return capture;
@@ -73,6 +76,36 @@ internal sealed class CaptureRun(
             is { } failed
             ? new($"no volume could be copied; {failed.Name}: {failed.Problem!.Message}", failed.Problem.Hint)
             : null;
+
+    // The pods of the DaemonSet are deleted at every upgrade of the chart. What was uploaded is not sent again.
+    private async Task<List<CopyResult>> CopyAsync(
+        NamespaceCopy copy,
+        CaptureRestic restics,
+        CancellationToken cancellationToken
+    )
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            var results = await copy.RunAsync(restics, checksPacks: kind == CaptureKind.Manual, cancellationToken);
+            if (!copy.HasLostPod || attempt == MaxAttempts)
+            {
+                return results;
+            }
+
+            context.Progress.Report(
+                new RunEvent(
+                    NodeCopies.StepOf(space),
+                    RunEventKind.Progressed,
+                    "the connection to a node broke; continuing with a new one"
+                )
+            );
+            // The node finishes both commands of a hook by itself. The second must not run during the next copy.
+            var hookTime = results
+                .Where(result => result.AfterFailure is not null)
+                .Max(result => result.Wanted.Hook?.Timeout);
+            await Task.Delay(2 * (hookTime ?? TimeSpan.Zero), context.Clock, cancellationToken);
+        }
+    }
 
     private async Task EndMarkersAsync(NamespaceCopy copy, CancellationToken cancellationToken)
     {

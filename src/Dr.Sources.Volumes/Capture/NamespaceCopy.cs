@@ -22,12 +22,16 @@ internal sealed class NamespaceCopy(
     private readonly SourceStorage _storage = context.RequiredStorage;
     private readonly WorkMarkers _markers = new(context.RequiredStorage, context.Random);
     private List<WantedVolume> _volumes = survey.Wanted;
+    private NodeCopies? _nodes;
 
     /// <summary>Null until the repository has been opened.</summary>
     public string? Repository { get; private set; }
 
     /// <summary>The last capture, if this one has not opened the repository: its password still applies.</summary>
     public NamespaceCapture? PasswordHolder => Repository is null ? last : null;
+
+    /// <inheritdoc cref="NodeCopies.HasLostPod"/>
+    public bool HasLostPod => _nodes?.HasLostPod == true;
 
     /// <summary>About the repository and the nodes.</summary>
     public List<Finding> Findings { get; } = [];
@@ -97,6 +101,7 @@ internal sealed class NamespaceCopy(
         // After a repair, restic must look at every file to store the lost data again.
         var isIntact = !survey.Site.MayHaveDamage(space) && !indexes.ListsWithoutIndex.Any() && indexes.InUse.Any();
         var nodes = new NodeCopies(options, context, survey, restic, writer, space, cancellationToken);
+        _nodes = nodes;
         var volumes = _volumes.ConvertAll(wanted => wanted with { TrustsEarlier = isIntact });
         var images = new ImageCopies(nodes, restic.Files, options.Engines, volumes);
         var copy = new ApplicationCopy(context, nodes, new ServerFinder(options, survey), images, cancellationToken);

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using Dr.Errors;
 using Dr.Findings;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Sources;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Databases;
@@ -23,7 +25,13 @@ internal sealed class NodeCopies(
 {
     private readonly ConcurrentDictionary<string, Lazy<Task<VolumeCopy>>> _nodes = new();
 
+    // As counted before each node was used.
+    private readonly ConcurrentDictionary<IHost, int> _lostPods = new();
+
     public string Namespace => space;
+
+    /// <summary>Whether a command was lost with the pod that gave access to one of the nodes.</summary>
+    public bool HasLostPod => _lostPods.Any(pair => HostSet.CountLostPods(pair.Key) > pair.Value);
 
     /// <summary>About the nodes that were prepared.</summary>
     public ConcurrentQueue<Finding> Findings { get; } = [];
@@ -87,6 +95,8 @@ internal sealed class NodeCopies(
 
     private async Task<VolumeCopy> PrepareAsync(string? name)
     {
+        var host = await survey.Site.ConnectAsync(name, cancellationToken);
+        _lostPods[host] = HostSet.CountLostPods(host);
         var program = await survey.Site.InstallNodeProgramAsync(name, cancellationToken);
         foreach (var finding in await PodFreeze.FindAbandonedAsync(program, space, cancellationToken))
         {

@@ -85,14 +85,20 @@ internal sealed record VolumeOptions(VolumeTools Tools, EngineCatalog Engines) :
     public IReadOnlyList<ResourceType> ListedTypes => Connection is null ? ClusterStorage.Types : [];
 
     /// <param name="others">The cluster's sources, whose login is the default.</param>
-    public NodeLogin LoginWith(IEnumerable<IConfiguredSource> others) =>
-        new(
+    public NodeLogin LoginWith(IReadOnlyList<IConfiguredSource> others)
+    {
+        var ssh =
             Ssh
-                ?? others.Select(source => source.NodeLogin).FirstOrDefault(login => login is not null)
-                ?? new SshAccess(""),
+            ?? others.Select(source => source.NodeLogin).FirstOrDefault(login => login is not null)
+            ?? new SshAccess("");
+        // The DaemonSet is in the cluster whose volumes are listed.
+        var api = Connection ?? others.Select(source => source.Api).FirstOrDefault(api => api is not null);
+        return new(
+            ssh.DaemonSet is { Kubeconfig: null } ? ssh.Through(api?.Kubeconfig, api?.Context) : ssh,
             Addresses,
             Directory
         );
+    }
 
     /// <exception cref="ClusterException">The API server cannot be reached, or refuses.</exception>
     public Task<ApiClient> ConnectAsync(SourceContext context, CancellationToken cancellationToken) =>

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Dr.Findings;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Infrastructure.Wording;
 using Dr.LiveCluster.Rebuild;
 using Dr.Recovery.Running;

@@ -1,6 +1,7 @@
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
 using Dr.Recovery;

@@ -1,4 +1,5 @@
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Recovery.Running;

@@ -1,4 +1,5 @@
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Infrastructure.Wording;
 using Dr.Recovery;
 using Dr.Recovery.Running;

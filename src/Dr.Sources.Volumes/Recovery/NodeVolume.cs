@@ -1,5 +1,6 @@
 using System.Text;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Differences;

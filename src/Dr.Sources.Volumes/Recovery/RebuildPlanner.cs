@@ -1,5 +1,5 @@
 using Dr.Errors;
-using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Planning;
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Nodes;
 using Dr.Modules.Topology;
 using Dr.Recovery;

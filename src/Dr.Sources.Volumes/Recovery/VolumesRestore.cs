@@ -1,7 +1,7 @@
 using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Findings;
-using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;

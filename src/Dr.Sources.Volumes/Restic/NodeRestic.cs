@@ -1,5 +1,6 @@
 using System.Text;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Infrastructure.Wording;
 using Dr.Randomness;
 using Dr.Sources.Volumes.Gateway;

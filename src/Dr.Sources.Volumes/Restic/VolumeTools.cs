@@ -1,5 +1,6 @@
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Sandboxes;
 using Dr.Randomness;
 using Dr.Recovery;

@@ -32,7 +32,7 @@ internal sealed class JourneySite : IAsyncDisposable
         Shop = new LabGitea(Cluster, "shop");
         Blog = new LabBlog(Cluster);
         Machine = new PackagedMachine(Cluster, 7);
-        Readme = User.Open("README");
+        Readme = User.Open("README").SkipUntil("apt install");
     }
 
     public KubeadmSite Cluster { get; }

@@ -1,5 +1,4 @@
 using Dr.EndToEnd.Tests.Packaging;
-using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
@@ -7,15 +6,9 @@ namespace Dr.EndToEnd.Tests.Kit;
 /// <param name="space">An existing namespace.</param>
 internal sealed class LabChart(KubeadmSite site, string space)
 {
-    // The lab has no storage class.
-    private const string Volume = """
-        apiVersion: v1
-        kind: PersistentVolume
-        metadata: {name: dr-state}
-        spec: {capacity: {storage: 20Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /srv/dr-state}}
-        """;
-
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    public string Chart { get; init; } = BuiltRelease.Chart;
 
     private string Disk => site.DiskOf(1);
 
@@ -23,9 +16,8 @@ internal sealed class LabChart(KubeadmSite site, string space)
     /// <param name="values">More values of the chart, as YAML.</param>
     public async Task InstallAsync(string more = "", string values = "")
     {
-        await BuiltRelease.BuildAsync(Cancellation);
-        var image = await PodSite.BuildImageAsync(Cancellation);
-        await PrepareNodeAsync(image);
+        var image = await BuiltRelease.BuildImageAsync(Cancellation);
+        await PrepareNodeAsync();
         await using var stage = Stage.Create([]);
         await CreateSecretAsync(stage);
         await File.WriteAllTextAsync(
@@ -39,7 +31,7 @@ internal sealed class LabChart(KubeadmSite site, string space)
             space,
             "install",
             "dr",
-            Path.Combine(Lab.Root, "deploy/helm"),
+            Chart,
             "--values",
             site.File("values.yaml"),
             "--wait"
@@ -48,7 +40,7 @@ internal sealed class LabChart(KubeadmSite site, string space)
 
     private static string Values(string image, string recipient, string more) =>
         $$"""
-            image: {repository: {{image.Split(':')[0]}}, tag: {{image.Split(':')[1]}}, pullPolicy: Never}
+            image: {repository: {{image.Split(':')[0]}}, tag: "{{image.Split(':')[1]}}", pullPolicy: Never}
             config:
               clusters:
                 - name: prod
@@ -68,15 +60,11 @@ internal sealed class LabChart(KubeadmSite site, string space)
               - {name: keys, mountPath: /etc/ssh/ssh_known_hosts, subPath: known_hosts}
             """;
 
-    private async Task PrepareNodeAsync(string image)
+    private async Task PrepareNodeAsync()
     {
-        string[] save = ["save", "--output", $"{Disk}/root/dr.tar", image];
-        (await StockTools.RunAsync("docker", save, cancellationToken: Cancellation)).Succeeded();
-        await ShellAsync(
-            "ctr -n k8s.io images import /root/dr.tar && install -d -o 10001 -g 10001 /srv/dr-state /srv/points"
-        );
-        await File.WriteAllTextAsync($"{Disk}/root/volume.yaml", Volume, Cancellation);
-        await site.KubectlAsync("apply", "-f", "/root/volume.yaml");
+        await ChartSite.ImportImageAsync(site, 1);
+        await ChartSite.AddStateVolumeAsync(site, 1);
+        await ShellAsync("install -d -o 10001 -g 10001 /srv/points");
     }
 
     private async Task CreateSecretAsync(Stage stage)

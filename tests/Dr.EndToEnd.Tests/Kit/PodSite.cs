@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Dr.EndToEnd.Tests.Packaging;
 using Dr.Testing.Servers;
 using Dr.Testing.Stores;
 
@@ -45,7 +46,7 @@ internal sealed class PodSite(
             $"--from-file=etcd-client.key={members.Certificates.KeyFile}",
         ];
 
-    /// <summary>The image of deploy/container, built on first use.</summary>
+    /// <summary>The image of the release, built on first use.</summary>
     public static Task<string> BuildImageAsync(CancellationToken cancellationToken) =>
         s_image.Value.WaitAsync(cancellationToken);
 
@@ -117,18 +118,9 @@ internal sealed class PodSite(
 
     private static async Task<string> MakeImageAsync()
     {
-        string[] build =
-        [
-            "build",
-            "--tag",
-            Image,
-            "--file",
-            Path.Combine(s_deploy, "container", "Dockerfile"),
-            Path.Combine(Lab.Root, "artifacts", "release"),
-        ];
-        // why: BuildKit is a plugin that the distribution's client does not have
-        var environment = new Dictionary<string, string> { ["DOCKER_BUILDKIT"] = "0" };
-        (await StockTools.RunAsync("docker", build, environment: environment)).Succeeded();
+        // The manifests name this tag.
+        var built = await BuiltRelease.BuildImageAsync(CancellationToken.None);
+        (await StockTools.RunAsync("docker", ["tag", built, Image])).Succeeded();
         return Image;
     }
 

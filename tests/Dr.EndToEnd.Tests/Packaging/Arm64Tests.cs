@@ -14,7 +14,7 @@ public sealed class Arm64Tests
     public async Task A_backup_flushes_its_directories_and_opens_on_x64()
     {
         var folder = $"{BuiltRelease.Folder}-arm64";
-        await RunAsync(Path.Combine(Lab.Root, "eng", "release.sh"), "--arm64");
+        await RunAsync(Path.Combine(Lab.Root, "eng", "release.sh"), "--arm64", "--no-image");
         var qemu = await RunAsync(
             "bash",
             "-c",

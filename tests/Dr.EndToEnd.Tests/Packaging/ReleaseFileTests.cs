@@ -13,14 +13,15 @@ public sealed class ReleaseFileTests
     [Fact]
     public async Task The_checksums_cover_every_package_and_all_packages_have_the_version_of_the_programs()
     {
-        await BuiltRelease.BuildAsync(Cancellation);
-
+        await BuiltRelease.BuildImageAsync(Cancellation);
         var version = (await RunAsync(Path.Combine(BuiltRelease.Folder, "dr", "dr-restore"), "--version")).Split('+')[
             0
         ];
 
         Assert.Equal(
             [
+                "dr-chart.tgz: OK",
+                "dr-image-linux-x64.tar.gz: OK",
                 "dr-linux-x64.deb: OK",
                 "dr-linux-x64.tar.gz: OK",
                 $"dr-restore.{version}.nupkg: OK",

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;

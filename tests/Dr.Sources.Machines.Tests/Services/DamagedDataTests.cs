@@ -1,6 +1,7 @@
 using Dr.Application.Configuration;
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Runs;

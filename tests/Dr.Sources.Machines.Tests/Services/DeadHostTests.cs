@@ -2,6 +2,7 @@ using Dr.Application.Configuration;
 using Dr.Application.Recovery;
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Recovery.Running;

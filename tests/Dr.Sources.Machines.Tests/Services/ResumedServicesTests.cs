@@ -1,6 +1,7 @@
 using Dr.Application.Configuration;
 using Dr.Application.Recovery;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Restores;
 using Dr.Randomness;
 using Dr.Recovery;

@@ -1,4 +1,5 @@
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.MySql.Capture;

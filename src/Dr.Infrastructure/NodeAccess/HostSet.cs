@@ -1,6 +1,7 @@
+using Dr.Infrastructure.Hosts;
 using Dr.Recovery;
 
-namespace Dr.Infrastructure.Hosts;
+namespace Dr.Infrastructure.NodeAccess;
 
 /// <summary>The hosts of an inventory, by name, and the one way to reach a machine. Nothing connects before the first command.</summary>
 public sealed class HostSet
@@ -16,7 +17,12 @@ public sealed class HostSet
 
     /// <param name="access">Null for this machine.</param>
     public static IHost Reach(string name, SshAccess? access, TimeProvider clock, string program = "ssh") =>
-        access is null ? new LocalHost(name, clock) : new SshHost(name, access, clock, program);
+        access switch
+        {
+            null => new LocalHost(name, clock),
+            { DaemonSet: { } daemonSet } => new DaemonSetHost(name, access.Address, daemonSet, clock),
+            _ => new SshHost(name, access, clock, program),
+        };
 
     /// <summary>A machine that is known by its address only.</summary>
     /// <param name="address">Null for that of the login.</param>
@@ -26,5 +32,8 @@ public sealed class HostSet
     /// <summary>The output of a command with <see cref="HostCommand.Pipes"/>, without what its login has printed.</summary>
     public static string WithoutLogin(string output) => SshHost.WithoutMark(output);
 
-    public static bool IsOverSsh(IHost host) => host is SshHost;
+    public static bool IsOverSsh(IHost host) => host is SshHost or DaemonSetHost;
+
+    /// <summary>How often this process has lost a command with the pod that gave access to the host. Always 0 for other hosts.</summary>
+    public static int CountLostPods(IHost host) => (host as DaemonSetHost)?.LostPods ?? 0;
 }

@@ -1,0 +1,313 @@
+using System.Text;
+using Dr.Application.Configuration;
+using Dr.Errors;
+using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Pipelines.Age;
+using Dr.Runs;
+using Dr.Setup.Discovery;
+using Dr.Setup.Keys;
+using Dr.Setup.Tools;
+using Dr.Sources.Kubernetes.Capture;
+using Dr.Sources.Volumes.Cluster;
+
+namespace Dr.Setup.Chart;
+
+/// <summary>
+/// <c>dr-service setup</c>, the Job of the Helm chart: from the values to the keys and the dr.yaml of the service. It runs again every
+/// hour, and changes only what the cluster or the values have outdated.
+/// </summary>
+/// <param name="given">The folder with <c>values.yaml</c> and the user's own key files.</param>
+/// <param name="file">Where the service has its dr.yaml. Here that folder is empty and private.</param>
+public sealed class ChartSetup(
+    ApiClient api,
+    HelmRelease release,
+    string given,
+    string file,
+    ProgramEnvironment environment,
+    IProgress<RunEvent> progress
+)
+{
+    /// <summary>The entry that has dr.yaml while its store has the points of another installation.</summary>
+    internal const string Waiting = "waiting.yaml";
+
+    private const string ValuesFile = "values.yaml";
+
+    private static readonly ResourceType s_roles = new(
+        "rbac.authorization.k8s.io",
+        "v1",
+        "ClusterRole",
+        "clusterroles",
+        false
+    );
+
+    private readonly SetupFolder _folder = new(file, environment.Clock);
+    private readonly ChartPreflight _preflight = new(api, release);
+    private readonly ReleaseKeys _keys = new(api, release, environment);
+    private SetupState _state = new();
+
+    /// <summary>For a service that is set up by other means.</summary>
+    public Task CreateNodeKeysAsync(CancellationToken cancellationToken) =>
+        _keys.CreateForNodesAsync(cancellationToken);
+
+    /// <summary>A failure is also recorded, for the service and for the command that writes the kit.</summary>
+    public async Task<DiscoveredCluster> RunAsync(Recipient recovery, CancellationToken cancellationToken)
+    {
+        await CreateNodeKeysAsync(cancellationToken);
+        var files = await _keys.CreateForServiceAsync(cancellationToken);
+        _state = SetupState.Parse(files.TextOf(SetupState.Entry));
+        try
+        {
+            var cluster = await SetUpAsync(files, recovery, cancellationToken);
+            await SaveAsync(_state with { Failure = null, Notes = cluster.NotDiscovered }, cancellationToken);
+            return cluster;
+        }
+        catch (DrException exception) when (exception.Code != ErrorCode.Cancelled)
+        {
+            var since = _state.Failure?.Since ?? environment.Clock.GetUtcNow();
+            var failure = new SetupFailure(exception.Message, exception.Hint, since, exception.Code == ErrorCode.Usage);
+            await SaveAsync(_state with { Failure = failure }, cancellationToken);
+            throw;
+        }
+    }
+
+    private static string LocationOf(DrConfiguration configuration) =>
+        $"{configuration.Store.Settings.Locate(configuration.Store.Prefix)} {configuration.Clusters[0].Name}";
+
+    // The kit is written from the Secret alone.
+    internal static IEnumerable<string> PublicFilesOf(DrConfiguration configuration) =>
+        configuration
+            .Copies.Select(copy => copy.Store.Settings.Ca)
+            .Concat([
+                configuration.Store.Settings.Ca,
+                configuration.Clusters[0].RecipientsFile,
+                .. configuration.Signing.Trusted,
+            ])
+            .OfType<string>();
+
+    private async Task<DiscoveredCluster> SetUpAsync(
+        SecretFiles files,
+        Recipient recovery,
+        CancellationToken cancellationToken
+    )
+    {
+        var notes = await _preflight.CheckNodesAsync(cancellationToken);
+        var cluster = await new ClusterDiscovery(
+            api,
+            new("") { DaemonSet = release.DaemonSet },
+            environment.Random
+        ).RunAsync(cancellationToken);
+        var entries = ReleaseKeys.RenewEtcd(files, cluster.EtcdCredentials, environment.Clock.GetUtcNow());
+        var text = await WriteFolderAsync(files, entries, recovery, cluster, cancellationToken);
+        var configuration = DrConfiguration.Read(file, environment.Variable);
+        var active = files.TextOf(ConfigurationFile.Name) is { } earlier ? TryParse(earlier) : null;
+        RefuseLostEtcd(active, cluster);
+        foreach (var path in PublicFilesOf(configuration).Distinct().Where(File.Exists))
+        {
+            entries[Path.GetFileName(path)] = await File.ReadAllTextAsync(path, cancellationToken);
+        }
+
+        await SetAsync(files, entries, cancellationToken);
+        if (active is null || LocationOf(active) != LocationOf(configuration))
+        {
+            await RefuseUsedAsync(configuration, text, cancellationToken);
+        }
+
+        await GrantTypesAsync(cancellationToken);
+        notes.AddRange(await StoreProgramsAsync(configuration, cluster, cancellationToken));
+        await PublishAsync(text, cancellationToken);
+        await _preflight.RequireStateAsync(cancellationToken);
+        return cluster with { NotDiscovered = [.. notes, .. cluster.NotDiscovered] };
+    }
+
+    /// <returns>The text of dr.yaml.</returns>
+    private async Task<string> WriteFolderAsync(
+        SecretFiles files,
+        Dictionary<string, string> renewed,
+        Recipient recovery,
+        DiscoveredCluster cluster,
+        CancellationToken cancellationToken
+    )
+    {
+        _folder.Create(null);
+        var contents = files.Names.ToDictionary(name => name, name => files[name]);
+        // The kubelet's own entries start with two dots.
+        foreach (var path in Directory.GetFiles(given).Where(path => !Path.GetFileName(path).StartsWith('.')))
+        {
+            contents[Path.GetFileName(path)] = await File.ReadAllBytesAsync(path, cancellationToken);
+        }
+
+        // As in the pod of the service, the keys of the release come last.
+        foreach (var name in (string[])[NewKeyFiles.SigningKeyName, NewKeyFiles.PublicKeyName, ReleaseKeys.Prover])
+        {
+            contents[name] = files[name];
+        }
+
+        foreach (var (name, content) in renewed)
+        {
+            contents[name] = Encoding.UTF8.GetBytes(content);
+        }
+
+        foreach (var (name, content) in contents)
+        {
+            await using var stream = LocalFiles.Create(_folder.PathOf($"keys/{name}"));
+            await stream.WriteAsync(content, cancellationToken);
+        }
+
+        using var prover = Identity.ParseFile(files.TextOf(ReleaseKeys.Prover)!, $"{release.Secret}")[0];
+        var trusted = files.Names.Where(name => name.EndsWith(RescueKit.PublicSuffix, StringComparison.Ordinal));
+        var text = new ChartConfiguration(
+            release,
+            Encoding.UTF8.GetString(contents[ValuesFile]),
+            $"{recovery}",
+            $"{prover.Recipient}",
+            [.. trusted.OrderBy(name => name != NewKeyFiles.PublicKeyName).ThenBy(name => name, StringComparer.Ordinal)]
+        ).For(cluster);
+        await File.WriteAllTextAsync(file, text, cancellationToken);
+        return text;
+    }
+
+    private DrConfiguration? TryParse(string text)
+    {
+        try
+        {
+            return DrConfiguration.Parse(text, file, environment.Variable);
+        }
+        catch (ConfigurationException)
+        {
+            // A later release has written it, before a downgrade.
+            return null;
+        }
+    }
+
+    // Without this, one odd answer of the cluster would end the backups of etcd in silence.
+    private void RefuseLostEtcd(DrConfiguration? active, DiscoveredCluster cluster)
+    {
+        var hadKeys =
+            active?.Clusters[0].Sources.Any(source => source.KeyRecipients.Count > 0 && source.NodeLogin is not null)
+            == true;
+        if (hadKeys && cluster.ControlPlanes.Count == 0)
+        {
+            throw new DrException(
+                ErrorCode.Failed,
+                "the cluster no longer shows the control planes that Dr backs up",
+                $"check the labels of those nodes, and the ConfigMap kube-system/kubeadm-config; if they are gone for good, remove the entry {ConfigurationFile.Name} from the Secret {release.Secret.Name}"
+            );
+        }
+    }
+
+    private async Task RefuseUsedAsync(DrConfiguration configuration, string text, CancellationToken cancellationToken)
+    {
+        var cluster = configuration.Clusters[0];
+        using var points = new ConfiguredPoints(
+            configuration with
+            {
+                Store = configuration.Store.WithoutRetries(),
+            },
+            cluster,
+            environment
+        );
+        if (
+            await points.ListIdsAsync(cancellationToken) is []
+            || await points.Catalog.ReadRecentAsync(DateTimeOffset.MaxValue, cancellationToken) is not []
+        )
+        {
+            return;
+        }
+
+        await SecretFiles.SetAsync(
+            api,
+            release.Secret,
+            new Dictionary<string, string?> { [Waiting] = text },
+            cancellationToken
+        );
+        throw new DrException(
+            ErrorCode.Usage,
+            $"{points.Reader.Description} already has points of {cluster.Name}, from another installation",
+            $"to continue that protection, run `dr-service init --kit FILE --release {release} --name {cluster.Name}` on your own machine; for another cluster, or if the kit is lost, upgrade the release with `--set 'config.clusters[0].name=NAME'`"
+        );
+    }
+
+    // The chart creates this role without rules, so that Helm never owns them.
+    private async Task GrantTypesAsync(CancellationToken cancellationToken)
+    {
+        var plan = await TypePlan.DiscoverAsync(api, cancellationToken);
+        var rules = ExportRole.Rules(plan.Types.UnionBy(ClusterStorage.Types, type => type.Name));
+        await api.PatchAsync(
+            new(s_roles, null, $"{release.Name}-discovered"),
+            new { Rules = rules },
+            cancellationToken
+        );
+    }
+
+    /// <returns>What was not stored, one sentence each.</returns>
+    private async Task<IEnumerable<string>> StoreProgramsAsync(
+        DrConfiguration configuration,
+        DiscoveredCluster cluster,
+        CancellationToken cancellationToken
+    )
+    {
+        var purpose = $"{cluster.KubernetesVersion} {LocationOf(configuration)}";
+        if (cluster.ControlPlanes.Count == 0 || _state.ProgramsFor == purpose)
+        {
+            return [];
+        }
+
+        var findings = await new ToolsFetch(configuration, configuration.Clusters[0], environment).RunAsync(
+            progress,
+            cancellationToken
+        );
+        _state = _state with { ProgramsFor = findings.Count == 0 ? purpose : null };
+        return findings.Select(finding => $"{finding.Subject}: {finding.Message}; {finding.Hint}.");
+    }
+
+    private async Task PublishAsync(string text, CancellationToken cancellationToken)
+    {
+        var entries = new Dictionary<string, string?> { [ConfigurationFile.Name] = text, [Waiting] = null };
+        await SecretFiles.SetAsync(api, release.Secret, entries, cancellationToken);
+        var certificate = _folder.PathOf(ConfigurationText.EtcdCertificate);
+        var pem = File.Exists(certificate) ? await File.ReadAllTextAsync(certificate, cancellationToken) : "";
+        var digest = $"{Digest.Of(Encoding.UTF8.GetBytes(text + pem))}";
+        if (_state.StartedWith == digest)
+        {
+            return;
+        }
+
+        // A change to the Deployment would be a difference that GitOps reverts.
+        foreach (
+            var pod in await api.ListPodsAsync(
+                release.Namespace,
+                ("labelSelector", $"app={release.Service}"),
+                cancellationToken
+            )
+        )
+        {
+            await api.DeleteAsync(
+                new(ApiTypes.Pods, release.Namespace, pod.TextAt("metadata", "name")!),
+                cancellationToken,
+                isGraceful: true
+            );
+        }
+
+        _state = _state with { StartedWith = digest };
+    }
+
+    private Task SetAsync(SecretFiles files, Dictionary<string, string> entries, CancellationToken cancellationToken) =>
+        SecretFiles.SetAsync(
+            api,
+            release.Secret,
+            entries
+                .Where(entry => files.TextOf(entry.Key) != entry.Value)
+                .ToDictionary(entry => entry.Key, string? (entry) => entry.Value),
+            cancellationToken
+        );
+
+    private Task SaveAsync(SetupState state, CancellationToken cancellationToken) =>
+        SecretFiles.SetAsync(
+            api,
+            release.Secret,
+            new Dictionary<string, string?> { [SetupState.Entry] = state.ToText() },
+            cancellationToken
+        );
+}

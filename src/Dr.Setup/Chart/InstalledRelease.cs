@@ -1,0 +1,197 @@
+using Dr.Application.Configuration;
+using Dr.Errors;
+using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.Files;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Json;
+using Dr.Setup.Keys;
+using Dr.Signing;
+
+namespace Dr.Setup.Chart;
+
+/// <summary>A Helm release, as the user's machine sees it through the API. Its public files are copied to a temporary folder.</summary>
+public sealed class InstalledRelease : IDisposable
+{
+    private static readonly TimeSpan s_setup = TimeSpan.FromMinutes(5);
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("dr-release").FullName;
+    private readonly ProgramEnvironment _environment;
+    private readonly Action<string> _note;
+
+    private InstalledRelease(HelmRelease name, ApiClient api, Invocation invocation)
+    {
+        Name = name;
+        Api = api;
+        _environment = invocation.ProgramEnvironment;
+        _note = invocation.Note;
+    }
+
+    public HelmRelease Name { get; }
+
+    public ApiClient Api { get; }
+
+    /// <summary>As of the last wait.</summary>
+    public SetupState State { get; private set; } = new();
+
+    private string Logs => $"kubectl -n {Name.Namespace} logs -l app={Name.Setup} --tail=20";
+
+    private ObjectName CronJob => new(ApiTypes.CronJobs, Name.Namespace, Name.Setup);
+
+    /// <exception cref="DrException">The cluster does not have that release.</exception>
+    public static async Task<InstalledRelease> OpenAsync(
+        HelmRelease name,
+        KubectlContext target,
+        Invocation invocation,
+        CancellationToken cancellationToken
+    )
+    {
+        var api = await ApiClient.ConnectAsync(
+            new() { Kubeconfig = target.Kubeconfig, Context = target.Context },
+            invocation.Clock,
+            cancellationToken
+        );
+        var release = new InstalledRelease(name, api, invocation);
+        try
+        {
+            return await api.FindAsync(release.CronJob, cancellationToken) is not null
+                ? release
+                : throw new DrException(
+                    ErrorCode.Usage,
+                    $"{ClusterErrorMap.Name(api.Server)} has no release {name} of Dr's chart with the value `recipient`",
+                    "install the chart first; `helm list -A` shows the namespace and the name for --release"
+                );
+        }
+        catch
+        {
+            release.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Waits until its Job has succeeded.</summary>
+    /// <exception cref="DrException">The Job's own failure, or the time is over.</exception>
+    public async Task<DrConfiguration> AwaitSetupAsync(CancellationToken cancellationToken)
+    {
+        var files = await AwaitAsync(
+            found => IsSetUp(found) || State.Failure is { NeedsUser: true },
+            cancellationToken
+        );
+        return IsSetUp(files) ? Copy(files!, files!.TextOf(ConfigurationFile.Name)!) : throw NotSetUp();
+    }
+
+    /// <summary>Waits until its Job has written a dr.yaml, also if the service may not use that yet.</summary>
+    /// <inheritdoc cref="AwaitSetupAsync"/>
+    public async Task<DrConfiguration> AwaitConfigurationAsync(CancellationToken cancellationToken)
+    {
+        var files = await AwaitAsync(
+            found => TextOf(found) is not null || State.Failure is { NeedsUser: true },
+            cancellationToken
+        );
+        return TextOf(files) is { } text ? Copy(files!, text) : throw NotSetUp();
+
+        static string? TextOf(SecretFiles? found) =>
+            found?.TextOf(ChartSetup.Waiting) ?? found?.TextOf(ConfigurationFile.Name);
+    }
+
+    /// <summary>Tells the service of the kit that was written for that configuration.</summary>
+    /// <param name="trusted">Public keys that it is to trust from now on.</param>
+    public async Task RecordKitAsync(
+        DrConfiguration configuration,
+        IEnumerable<TrustedKey> trusted,
+        CancellationToken cancellationToken
+    )
+    {
+        var entries = trusted.ToDictionary(key => $"{key.Id}{RescueKit.PublicSuffix}", string? (key) => key.ToPem());
+        entries[WrittenKit.FileName] = await File.ReadAllTextAsync(
+            HelmRelease.PathOf(configuration, WrittenKit.FileName),
+            cancellationToken
+        );
+        await SecretFiles.SetAsync(Api, Name.Secret, entries, cancellationToken);
+    }
+
+    /// <summary>Runs its Job now, and waits until that has succeeded.</summary>
+    /// <returns>Why it has not; null if it has.</returns>
+    public async Task<DrException?> RepeatSetupAsync(CancellationToken cancellationToken)
+    {
+        // Without its state, the Job also stores the programs of this cluster, and restarts the service.
+        await SecretFiles.SetAsync(
+            Api,
+            Name.Secret,
+            new Dictionary<string, string?> { [SetupState.Entry] = null },
+            cancellationToken
+        );
+        var spec = (await Api.FindAsync(CronJob, cancellationToken)).At("spec", "jobTemplate", "spec")!.DeepClone();
+        spec["ttlSecondsAfterFinished"] = 3600;
+        var job = new
+        {
+            ApiVersion = "batch/v1",
+            Kind = "Job",
+            Metadata = new { GenerateName = $"{Name.Setup}-" },
+            Spec = spec,
+        };
+        await Api.CreateAsync(ApiTypes.Jobs, Name.Namespace, DrJson.ToBytes(job), ApiWrite.Plain, cancellationToken);
+        return IsSetUp(await AwaitAsync(IsSetUp, cancellationToken)) ? null : NotSetUp();
+    }
+
+    public void Dispose()
+    {
+        Api.Dispose();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    private bool IsSetUp(SecretFiles? files) =>
+        files?.TextOf(ConfigurationFile.Name) is not null
+        && files.TextOf(SetupState.Entry) is not null
+        && State.Failure is null;
+
+    private DrException NotSetUp() =>
+        State.Failure is { } failure
+            ? new(
+                ErrorCode.Failed,
+                $"the setup of {Name} has failed: {failure.Message}",
+                $"{failure.Hint}; the setup is retried within a few minutes, or at once by `helm upgrade`"
+            )
+            : new(
+                ErrorCode.Failed,
+                $"the setup of {Name} has not finished within {s_setup.TotalMinutes:0} minutes",
+                $"read `kubectl -n {Name.Namespace} get pods` and `{Logs}`"
+            );
+
+    private Task<SecretFiles?> AwaitAsync(Func<SecretFiles?, bool> isFinal, CancellationToken cancellationToken)
+    {
+        var poll = new Poll(_environment.Clock, s_setup) { Progress = _note };
+        return poll.UntilAsync(
+            () => SecretFiles.FindAsync(Api, Name.Secret, cancellationToken),
+            files =>
+            {
+                State = SetupState.Parse(files?.TextOf(SetupState.Entry));
+                var isDone = isFinal(files);
+                if (!isDone)
+                {
+                    poll.Report(
+                        $"waiting for the setup of {Name}{(State.Failure is { } failure ? $": {failure.Message}" : "")}"
+                    );
+                }
+
+                return isDone;
+            },
+            cancellationToken
+        );
+    }
+
+    private DrConfiguration Copy(SecretFiles files, string text)
+    {
+        var file = Path.Combine(_folder, ConfigurationFile.Name);
+        var keys = Directory.CreateDirectory(Path.Combine(_folder, "keys")).FullName;
+        File.WriteAllText(file, text);
+        var configuration = DrConfiguration.Read(file, _environment.Variable).WithState(_folder);
+        var wanted = ChartSetup.PublicFilesOf(configuration).Select(Path.GetFileName).Append(WrittenKit.FileName);
+        foreach (var name in files.Names.Intersect(wanted))
+        {
+            File.WriteAllBytes(Path.Combine(keys, name!), files[name!]);
+        }
+
+        var signing = SecretReference.OfText($"{Name.Secret}", files.TextOf(NewKeyFiles.SigningKeyName)!);
+        return configuration with { Identities = [], Signing = configuration.Signing with { Key = signing } };
+    }
+}
