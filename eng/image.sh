@@ -28,6 +28,7 @@ build() {
   WORK="$(mktemp -d "$FOLDER/image.XXXXXX")" STARTED=""
   trap clean_up EXIT
   if [ "$(eng/engine.sh status)" = stopped ]; then
+    eng/packages.sh image
     eng/engine.sh start 9>&-
     STARTED=1
   fi

@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # Installs the distribution packages that are missing, and only those.
-# Usage: eng/packages.sh quickstart | tests | node | node-arm64 | lintian
+# Usage: eng/packages.sh quickstart | tests | node | node-arm64 | image | lintian
 #   quickstart: almost nothing; stock etcd, MariaDB and Kubernetes are fetched without installing them
 #   tests:      the container engine, the tools that build the lab, and the stock tools and servers that Dr must work with
 #   node:       the linker and the static C library for dr-node; node-arm64 has those for that CPU
+#   image:      the container engine that builds the image of a release
 #   lintian:    the checker for the Debian package, which only the slow tier needs
 # Dr itself needs none of them.
 
@@ -16,8 +17,9 @@ packages_for() {
     tests) echo "ca-certificates curl jq docker.io debootstrap age zstd bzip2 xz-utils unzip openssl s3cmd awscli python3-jsonschema python3-pymongo systemd-container iproute2 openssh-client postgresql sqlite3 locales musl-tools bindfs patroni python3-etcd pgbackrest libfaketime prometheus-alertmanager chromium shellcheck" ;;
     node) echo "gcc libc6-dev binutils" ;;
     node-arm64) echo "clang-14 gcc-aarch64-linux-gnu libc6-dev-arm64-cross" ;;
+    image) echo "docker.io debootstrap zstd" ;;
     lintian) echo "lintian" ;;
-    *) fail "'$1' is not a valid package list" "use: eng/packages.sh quickstart | tests | node | node-arm64 | lintian" ;;
+    *) fail "'$1' is not a valid package list" "use: eng/packages.sh quickstart | tests | node | node-arm64 | image | lintian" ;;
   esac
 }
 

@@ -92,8 +92,12 @@ jobs:
     needs: test
     runs-on: ubuntu-24.04
     timeout-minutes: 30
-    # restic for arm64 is Debian's.
-    container: debian:12
+    # restic for arm64 is Debian's. The image is built by an engine inside this container.
+    container:
+      image: debian:12
+      options: --privileged --init --volume /var/lib
+    env:
+      DR_CACHE: /var/lib/dr-cache
     steps:
       - name: Install what the actions and the .NET SDK need
         run: |
@@ -123,3 +127,21 @@ jobs:
             artifacts/release-arm64/dr-*
             artifacts/release-arm64/SHA256SUMS
           if-no-files-found: error
+
+  publish:
+    needs: packages
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: dr-${{ github.ref_name }}
+      - name: Attach the packages, the image and the chart to the release
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+        run: |
+          cat release-arm64/SHA256SUMS >>release/SHA256SUMS
+          gh release create "$GITHUB_REF_NAME" --verify-tag --notes "See CHANGELOG.md." release/* release-arm64/dr-*

@@ -66,6 +66,8 @@ public sealed partial class HostScriptTests
         "ssh in ServiceLogins",
         "ssh-keygen in PackagedService",
         "ssh-keygen in ServiceLogins",
+        // only in Dr's own image
+        "ssh-keygen in ReleaseKeys",
         "nc in probe-links.sh",
         "nc in SourceReach",
         // only with `sudo: true`; SshFailure reports that it is missing

@@ -27,7 +27,7 @@ public static class ConfigurationFile
         ?? throw new DrException(
             ErrorCode.Usage,
             $"there is no configuration file: looked at {string.Join(" and ", Places(environment))}",
-            $"specify another path with --config FILE or ${Variable}, or create a file with `dr-service init`; for a restore, give the rescue kit with --kit FILE, or write this as {Name}:\n{ForRestore}"
+            $"specify another path with --config FILE or ${Variable}, or create a file with `dr-service init`; for a Helm release, run dr-service in its pod with `kubectl exec`; for a restore, give the rescue kit with --kit FILE, or write this as {Name}:\n{ForRestore}"
         );
 
     /// <summary>Null if no path was specified and no default location has a file. A specified file need not exist.</summary>

@@ -77,7 +77,9 @@ public sealed record WrittenKit(
                     Codes.Kit.Outdated,
                     $"{cluster.Name}",
                     $"the rescue kit of {HumanText.Time(kit.WrittenAt)} lacks {string.Join("; ", lacking)}",
-                    $"fetch the kit from the safe, write it again with `dr-service kit {(configuration.Release is { } release ? $"--release {release} " : "")}--to FILE`, and replace its copies"
+                    configuration.Release is { } release
+                        ? $"fetch the kit from the safe, write it again with `dr-service kit --release {release} --to FILE`, and replace its copies"
+                        : "fetch the kit from the safe, write it again with `dr-service kit --to FILE`, and replace its copies"
                 )
                 : null;
         }

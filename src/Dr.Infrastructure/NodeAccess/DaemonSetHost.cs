@@ -1,4 +1,5 @@
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.KubernetesApi;
 using Dr.Recovery;
 
 namespace Dr.Infrastructure.NodeAccess;
@@ -26,22 +27,15 @@ internal sealed class DaemonSetHost(string name, string address, NodeDaemonSet d
     // The content can be read only once, so only the login is retried.
     public async Task PutAsync(string path, Stream content, CancellationToken cancellationToken)
     {
-        var host = await RetryAsync(LogInAsync, cancellationToken);
-        try
-        {
-            await host.PutAsync(path, content, cancellationToken);
-        }
-        catch (HostException exception) when (exception.IsUnreachable)
-        {
-            _pod.RecordLoss();
-            throw;
-        }
-
-        async Task<IHost> LogInAsync(IHost candidate)
-        {
-            await candidate.RequireAsync("log in", new HostCommand(["true"]), cancellationToken);
-            return candidate;
-        }
+        await this.RequireAsync("log in", new HostCommand(["true"]), cancellationToken);
+        await RunOnceAsync(
+            async host =>
+            {
+                await host.PutAsync(path, content, cancellationToken);
+                return true;
+            },
+            cancellationToken
+        );
     }
 
     public Task<IReadOnlyList<TimeSpan>> MeasureSyncAsync(
@@ -84,16 +78,16 @@ internal sealed class DaemonSetHost(string name, string address, NodeDaemonSet d
         }
         catch (HostException exception) when (exception.IsUnreachable)
         {
-            _pod.RecordLoss();
+            _pod.RecordLoss(route);
             throw;
         }
     }
 
     private HostException Explain(HostException failure, PodRoute route) =>
-        route.Relay?.Refusal is { } refusal
+        route.Relay?.Failure is ClusterException { Kind: ClusterErrorKind.Forbidden } refusal
             ? NodePod.Refused(daemonSet, refusal)
             : new HostException(
-                $"{failure.Message} (the pod {daemonSet.Namespace}/{route.Pod})",
+                $"cannot reach {route.Node} through the pod {daemonSet.Namespace}/{route.Pod}: {route.Relay?.Failure?.Message ?? failure.Message}",
                 $"read `kubectl -n {daemonSet.Namespace} logs {route.Pod}`; network policies and firewalls must let Dr reach port {NodeDaemonSet.Port} of that pod",
                 failure
             )

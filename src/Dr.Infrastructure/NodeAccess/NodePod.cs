@@ -47,7 +47,11 @@ internal sealed class NodePod
             IsUnreachable = refusal is ClusterException { IsUnreachable: true },
         };
 
-    public void RecordLoss() => Interlocked.Increment(ref _losses);
+    public void RecordLoss(PodRoute route)
+    {
+        Interlocked.Increment(ref _losses);
+        Forget(route);
+    }
 
     public void Forget(PodRoute route)
     {

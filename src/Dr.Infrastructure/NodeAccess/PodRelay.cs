@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Net.WebSockets;
-using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
 
 namespace Dr.Infrastructure.NodeAccess;
@@ -29,6 +28,7 @@ internal sealed class PodRelay : IDisposable
         ) with
         {
             MayBeMissing = true,
+            Accept = "*/*",
             WebSocketProtocol = Protocol,
         };
         _clock = clock;
@@ -39,8 +39,8 @@ internal sealed class PodRelay : IDisposable
 
     public int Port { get; }
 
-    /// <summary>Null unless the account may not connect. The next search for the pod shows any other failure.</summary>
-    public DrException? Refusal { get; private set; }
+    /// <summary>Why the last connection has failed; null if none has.</summary>
+    public Exception? Failure { get; private set; }
 
     /// <summary>Connections that are open continue.</summary>
     public void Dispose() => _listener.Dispose();
@@ -118,11 +118,11 @@ internal sealed class PodRelay : IDisposable
                 using var response = await api.OpenAsync(_request, CancellationToken.None);
                 using var remote = await response.ToWebSocketAsync();
                 var local = client.GetStream();
-                await Task.WhenAny(SendAsync(local, remote), ReceiveAsync(remote, local));
+                await await Task.WhenAny(SendAsync(local, remote), ReceiveAsync(remote, local));
             }
-            catch (DrException exception)
+            catch (Exception exception)
             {
-                Refusal = exception is ClusterException { Kind: ClusterErrorKind.Forbidden } ? exception : null;
+                Failure = exception;
             }
         }
     }

@@ -16,6 +16,8 @@ namespace Dr.Restore.Commands;
 /// <summary>Lists the applications of a stored state, and decides which of them a batch restores. Changes nothing.</summary>
 internal sealed class BatchSurvey(Invocation invocation, ApplicationRequest request, TargetApplications target)
 {
+    private readonly string? _ownNamespace = invocation.ReadConfiguration().Release?.Namespace;
+
     /// <returns>Smallest first.</returns>
     /// <exception cref="DrException">The state has none (<see cref="ErrorCode.Usage"/>), or cannot be read.</exception>
     public async Task<List<BatchEntry>> RunAsync(CancellationToken cancellationToken)
@@ -53,9 +55,7 @@ internal sealed class BatchSurvey(Invocation invocation, ApplicationRequest requ
         }
 
         var entries = stored
-            .Where(space =>
-                space.Claims.Count > 0 || !StoredNamespaces.IsOfSystem(space.Name) || !target.IsInstalled(space)
-            )
+            .Where(space => space.Claims.Count > 0 || !IsOfSystem(space.Name) || !target.IsInstalled(space))
             .OrderBy(space => space.Bytes)
             .ThenBy(space => space.Name, StringComparer.Ordinal)
             .Select(space => new BatchEntry(space.Name, space.Bytes) { Skipped = WhySkipped(space, source) })
@@ -69,11 +69,14 @@ internal sealed class BatchSurvey(Invocation invocation, ApplicationRequest requ
             );
     }
 
+    // A second Dr with the keys of the first would write to the same store.
+    private bool IsOfSystem(string space) => StoredNamespaces.IsOfSystem(space) || space == _ownNamespace;
+
     private RestoreItem? WhySkipped(StoredNamespace space, RestoreSource.FromPoint source)
     {
         var row = BatchReport.RowOf(space.Name);
         var isInstalled = target.IsInstalled(space);
-        if (StoredNamespaces.IsOfSystem(space.Name))
+        if (IsOfSystem(space.Name))
         {
             return Kept(
                 row,

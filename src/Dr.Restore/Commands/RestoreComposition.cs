@@ -9,13 +9,10 @@ using Dr.History.Decoding;
 using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Measurements;
 using Dr.Modules.Restores;
-using Dr.Modules.Sources;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Restore.Views;
 using Dr.Runs;
-using Dr.Sources.Volumes.Planning;
-using Dr.Stores;
 
 namespace Dr.Restore.Commands;
 
@@ -28,9 +25,8 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
     public delegate Task<RestoreSource.FromPoint> AtMoment(MomentChoice choice, ConfiguredPoints points);
 
     private readonly InputFile _input = new(() => Path.Combine(StateFolderPath(invocation), "unpacked"));
+    private readonly BackupAccess _backups = new(invocation);
     private PointSandbox? _sandbox;
-    private IObjectStore? _store;
-    private DrConfiguration? _forBackups;
 
     /// <summary>Whether a plan is only shown, and never run.</summary>
     public bool IsPreview { get; init; }
@@ -49,7 +45,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
             {
                 Accepted = Accepted,
                 Kind = Kind,
-                OpenBackup = cluster => OpenBackup(cluster, progress),
+                OpenBackup = cluster => _backups.Open(cluster, progress),
             },
             invocation.Modules()
         );
@@ -62,7 +58,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         CancellationToken cancellationToken
     )
     {
-        await AddReleaseAsync(inventory, cancellationToken);
+        await _backups.AddReleaseAsync(inventory, cancellationToken);
         return await invocation.WithProgressAsync(progress =>
             Restoring(progress).PlanAsync(inventory, source, only, cancellationToken)
         );
@@ -107,7 +103,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         CancellationToken cancellationToken
     )
     {
-        await AddReleaseAsync(plan.Inventory, cancellationToken);
+        await _backups.AddReleaseAsync(plan.Inventory, cancellationToken);
         return plan.Origin.Replaced is { } members
             ? new RestoreSource.FromMembers(members.Split(','))
             : await SourceAsync(
@@ -184,34 +180,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
     public void Dispose()
     {
         _input.Dispose();
-        (_store as IDisposable)?.Dispose();
-    }
-
-    private async Task AddReleaseAsync(Inventory inventory, CancellationToken cancellationToken)
-    {
-        // Only a restore into a running cluster has a login.
-        if (inventory.Volumes is { Login: not null } target)
-        {
-            _forBackups = await ReleaseAccess.AddAsync(
-                invocation.ReadConfiguration(),
-                new() { Kubeconfig = target.Kubeconfig, Context = target.Context },
-                invocation.ProgramEnvironment,
-                cancellationToken
-            );
-        }
-    }
-
-    private SourceContext OpenBackup(ClusterName name, IProgress<RunEvent> progress)
-    {
-        var configuration = _forBackups ?? invocation.ReadConfiguration();
-        var environment = invocation.ProgramEnvironment;
-        var cluster = configuration.Cluster($"{name}");
-        _store ??= ConfiguredStore.Open(configuration.Store, environment);
-        var storage = ConfiguredStorage.Of(_store, new(configuration.Store.Prefix, name), configuration, environment);
-        return configuration.ContextOf(cluster, [], environment, progress) with
-        {
-            Storage = storage with { Recipients = ConfiguredKeys.ReadRecipients(cluster) },
-        };
+        _backups.Dispose();
     }
 
     private async Task<RestoreSource> FromPointAsync(

@@ -127,13 +127,22 @@ internal sealed class InitDiscovery
     )
     {
         var kit = RescueKit.Read(invocation.PathOf(_kit)!);
+        var file = Directory.Exists(to) ? Path.Combine(to, RescueKit.Name) : to ?? kit.File;
+        if (Path.GetExtension(file) is ".yaml" or ".yml")
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                $"will not write {file}: the Helm release {name} has its dr.yaml in the cluster, and --to names the new kit",
+                "remove --to"
+            );
+        }
+
         using var release = await ReleaseOptions.OpenAsync(
             invocation,
             name,
             invocation.PathOf(_kubeconfig),
             cancellationToken
         );
-        var file = Directory.Exists(to) ? Path.Combine(to, RescueKit.Name) : to ?? kit.File;
         var request = ReadRequest(invocation, file, discovers: false) with
         {
             Kubeconfig = release.Api.Options.Kubeconfig,

@@ -2,12 +2,10 @@ using System.Text;
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Pipelines.Age;
 using Dr.Runs;
 using Dr.Setup.Discovery;
-using Dr.Setup.Keys;
 using Dr.Setup.Tools;
 using Dr.Sources.Kubernetes.Capture;
 using Dr.Sources.Volumes.Cluster;
@@ -32,8 +30,6 @@ public sealed class ChartSetup(
     /// <summary>The entry that has dr.yaml while its store has the points of another installation.</summary>
     internal const string Waiting = "waiting.yaml";
 
-    private const string ValuesFile = "values.yaml";
-
     private static readonly ResourceType s_roles = new(
         "rbac.authorization.k8s.io",
         "v1",
@@ -42,7 +38,7 @@ public sealed class ChartSetup(
         false
     );
 
-    private readonly SetupFolder _folder = new(file, environment.Clock);
+    private readonly ReleaseFolder _folder = new(release, given, file, environment.Clock);
     private readonly ChartPreflight _preflight = new(api, release);
     private readonly ReleaseKeys _keys = new(api, release, environment);
     private SetupState _state = new();
@@ -75,17 +71,6 @@ public sealed class ChartSetup(
     private static string LocationOf(DrConfiguration configuration) =>
         $"{configuration.Store.Settings.Locate(configuration.Store.Prefix)} {configuration.Clusters[0].Name}";
 
-    // The kit is written from the Secret alone.
-    internal static IEnumerable<string> PublicFilesOf(DrConfiguration configuration) =>
-        configuration
-            .Copies.Select(copy => copy.Store.Settings.Ca)
-            .Concat([
-                configuration.Store.Settings.Ca,
-                configuration.Clusters[0].RecipientsFile,
-                .. configuration.Signing.Trusted,
-            ])
-            .OfType<string>();
-
     private async Task<DiscoveredCluster> SetUpAsync(
         SecretFiles files,
         Recipient recovery,
@@ -99,11 +84,11 @@ public sealed class ChartSetup(
             environment.Random
         ).RunAsync(cancellationToken);
         var entries = ReleaseKeys.RenewEtcd(files, cluster.EtcdCredentials, environment.Clock.GetUtcNow());
-        var text = await WriteFolderAsync(files, entries, recovery, cluster, cancellationToken);
+        var text = await _folder.WriteAsync(files, entries, recovery, cluster, cancellationToken);
         var configuration = DrConfiguration.Read(file, environment.Variable);
         var active = files.TextOf(ConfigurationFile.Name) is { } earlier ? TryParse(earlier) : null;
         RefuseLostEtcd(active, cluster);
-        foreach (var path in PublicFilesOf(configuration).Distinct().Where(File.Exists))
+        foreach (var path in ReleaseFolder.PublicFilesOf(configuration).Distinct().Where(File.Exists))
         {
             entries[Path.GetFileName(path)] = await File.ReadAllTextAsync(path, cancellationToken);
         }
@@ -119,53 +104,6 @@ public sealed class ChartSetup(
         await PublishAsync(text, cancellationToken);
         await _preflight.RequireStateAsync(cancellationToken);
         return cluster with { NotDiscovered = [.. notes, .. cluster.NotDiscovered] };
-    }
-
-    /// <returns>The text of dr.yaml.</returns>
-    private async Task<string> WriteFolderAsync(
-        SecretFiles files,
-        Dictionary<string, string> renewed,
-        Recipient recovery,
-        DiscoveredCluster cluster,
-        CancellationToken cancellationToken
-    )
-    {
-        _folder.Create(null);
-        var contents = files.Names.ToDictionary(name => name, name => files[name]);
-        // The kubelet's own entries start with two dots.
-        foreach (var path in Directory.GetFiles(given).Where(path => !Path.GetFileName(path).StartsWith('.')))
-        {
-            contents[Path.GetFileName(path)] = await File.ReadAllBytesAsync(path, cancellationToken);
-        }
-
-        // As in the pod of the service, the keys of the release come last.
-        foreach (var name in (string[])[NewKeyFiles.SigningKeyName, NewKeyFiles.PublicKeyName, ReleaseKeys.Prover])
-        {
-            contents[name] = files[name];
-        }
-
-        foreach (var (name, content) in renewed)
-        {
-            contents[name] = Encoding.UTF8.GetBytes(content);
-        }
-
-        foreach (var (name, content) in contents)
-        {
-            await using var stream = LocalFiles.Create(_folder.PathOf($"keys/{name}"));
-            await stream.WriteAsync(content, cancellationToken);
-        }
-
-        using var prover = Identity.ParseFile(files.TextOf(ReleaseKeys.Prover)!, $"{release.Secret}")[0];
-        var trusted = files.Names.Where(name => name.EndsWith(RescueKit.PublicSuffix, StringComparison.Ordinal));
-        var text = new ChartConfiguration(
-            release,
-            Encoding.UTF8.GetString(contents[ValuesFile]),
-            $"{recovery}",
-            $"{prover.Recipient}",
-            [.. trusted.OrderBy(name => name != NewKeyFiles.PublicKeyName).ThenBy(name => name, StringComparer.Ordinal)]
-        ).For(cluster);
-        await File.WriteAllTextAsync(file, text, cancellationToken);
-        return text;
     }
 
     private DrConfiguration? TryParse(string text)
@@ -266,9 +204,8 @@ public sealed class ChartSetup(
     {
         var entries = new Dictionary<string, string?> { [ConfigurationFile.Name] = text, [Waiting] = null };
         await SecretFiles.SetAsync(api, release.Secret, entries, cancellationToken);
-        var certificate = _folder.PathOf(ConfigurationText.EtcdCertificate);
-        var pem = File.Exists(certificate) ? await File.ReadAllTextAsync(certificate, cancellationToken) : "";
-        var digest = $"{Digest.Of(Encoding.UTF8.GetBytes(text + pem))}";
+
+        var digest = $"{Digest.Of(Encoding.UTF8.GetBytes(text + _folder.EtcdCertificate))}";
         if (_state.StartedWith == digest)
         {
             return;

@@ -185,7 +185,7 @@ public sealed class InstalledRelease : IDisposable
         var keys = Directory.CreateDirectory(Path.Combine(_folder, "keys")).FullName;
         File.WriteAllText(file, text);
         var configuration = DrConfiguration.Read(file, _environment.Variable).WithState(_folder);
-        var wanted = ChartSetup.PublicFilesOf(configuration).Select(Path.GetFileName).Append(WrittenKit.FileName);
+        var wanted = ReleaseFolder.PublicFilesOf(configuration).Select(Path.GetFileName).Append(WrittenKit.FileName);
         foreach (var name in files.Names.Intersect(wanted))
         {
             File.WriteAllBytes(Path.Combine(keys, name!), files[name!]);

@@ -123,7 +123,7 @@ public sealed class RescueKitWriter(DrConfiguration configuration, ProgramEnviro
             )}, written {HumanText.Time(environment.Clock.GetUtcNow())}
 
             This file opens the backups, including the cluster's keys. Keep it offline, away from the site.
-            Write it again with `dr-service kit{(configuration.Release is { } release ? $" --release {release}" : "")}` after you change dr.yaml or a key.
+            Write it again with `dr-service kit` after you change dr.yaml or a key.{(configuration.Release is { } release ? $" Add --release {release}." : "")}
 
             The backups were in {configuration.Store.Settings.Describe(configuration.Store.Prefix)}.
             If they have moved, add --store-directory DIR or --store-s3 s3://BUCKET/PREFIX to each command.

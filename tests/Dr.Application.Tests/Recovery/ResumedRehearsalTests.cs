@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using Dr.Application.Recovery;
 using Dr.Errors;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;

@@ -119,6 +119,7 @@ public sealed class ChartTests
     [InlineData("replica=2", "replica")]
     [InlineData("replicas=2", "config.service.database")]
     [InlineData("image.tag=", "image.tag")]
+    [InlineData("recipient=AGE-SECRET-KEY-1", "recipient")]
     [InlineData("config.service.listen=http://127.0.0.1:8420", "listen")]
     [InlineData("rbac.extraRules[0].apiGroups={*},rbac.extraRules[0].resources={secrets}", "apiGroups")]
     public async Task Values_that_cannot_work_or_would_expose_secrets_are_refused(string values, string named)

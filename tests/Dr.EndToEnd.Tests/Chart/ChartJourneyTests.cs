@@ -52,12 +52,13 @@ public sealed class ChartJourneyTests : IAsyncDisposable
         await _gitea.InstallAsync();
         await _gitea.AddAsync("first");
         await PrepareAsync(1, 2);
-        await ChartSite.AddStateVolumeAsync(_site, 1);
+        await ChartSite.AddStateVolumeAsync(_site);
         await _chart.StartAsync();
 
-        var readme = await _chart.InstallAsync();
+        var readme = await _chart.CreateIdentityAsync();
+        await readme.RunNextAsync("helm install");
 
-        await _chart.AwaitAsync("dr-restore status", "production: protected; 2 applications protected");
+        await _chart.AwaitAsync("dr-restore status", "production: protected; 2 of 2 applications protected");
         await readme.RunNextAsync("dr-restore status");
         await _chart.AwaitAsync($"{ChartSite.InService} dr-restore status", "production: protected");
         var identity = await _chart.User.RunAsync("grep AGE-SECRET-KEY identity.age");

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Dr.EndToEnd.Tests.Kit.Runbooks;
 using Dr.EndToEnd.Tests.Packaging;
 using Dr.Testing.Runbooks;
@@ -36,25 +37,12 @@ internal sealed class ChartSite(KubeadmSite site) : IDisposable
         await site.LabAsync("exec", "sh", "-c", import);
     }
 
-    /// <summary>The lab has no default storage class.</summary>
-    public static Task AddStateVolumeAsync(KubeadmSite site, int machine) =>
-        site.LabAsync(
-            "ssh",
-            $"{machine}",
-            $$$"""
-            install -d -o 10001 -g 10001 /srv/dr-state && kubectl --kubeconfig /etc/kubernetes/admin.conf apply -f - <<END
-            apiVersion: v1
-            kind: PersistentVolume
-            metadata: {name: dr-state}
-            spec:
-              capacity: {storage: 20Gi}
-              accessModes: [ReadWriteOnce]
-              hostPath: {path: /srv/dr-state}
-              nodeAffinity:
-                required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [node{{{machine}}}] } ] } ] }
-            END
-            """
-        );
+    /// <summary>On machine 1, because the lab has no default storage class.</summary>
+    public static async Task AddStateVolumeAsync(KubeadmSite site)
+    {
+        await site.LabAsync("ssh", "1", "install -d -o 10001 -g 10001 /srv/dr-state");
+        await site.ApplyAsync("state.yaml");
+    }
 
     /// <summary>Starts the bucket, and gives the user a new machine. Call it once the lab is up.</summary>
     public async Task StartAsync()
@@ -113,14 +101,13 @@ internal sealed class ChartSite(KubeadmSite site) : IDisposable
         );
     }
 
-    /// <summary>Runs the first two commands of the README.</summary>
-    /// <returns>The README, before the command that follows the kit.</returns>
-    public async Task<Guide> InstallAsync()
+    /// <summary>Runs the first command of the README.</summary>
+    /// <returns>The README, before its next command.</returns>
+    public async Task<Guide> CreateIdentityAsync()
     {
         var readme = User.Open("README");
-        await readme.RunNextAsync("dr-service keygen");
-        User.Examples["age1…"] = await User.RunAsync("grep -o 'age1.*' identity.age");
-        await readme.RunNextAsync("helm install");
+        var output = await readme.RunNextAsync("dr-service keygen");
+        User.Examples["age1…"] = Regex.Match(output, @"age1\w+").Value;
         return readme;
     }
 

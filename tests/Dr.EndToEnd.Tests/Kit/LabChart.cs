@@ -63,7 +63,7 @@ internal sealed class LabChart(KubeadmSite site, string space)
     private async Task PrepareNodeAsync()
     {
         await ChartSite.ImportImageAsync(site, 1);
-        await ChartSite.AddStateVolumeAsync(site, 1);
+        await ChartSite.AddStateVolumeAsync(site);
         await ShellAsync("install -d -o 10001 -g 10001 /srv/points");
     }
 

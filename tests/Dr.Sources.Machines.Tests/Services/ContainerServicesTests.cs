@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Dr.Findings;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Topology;
 using Dr.Recovery;

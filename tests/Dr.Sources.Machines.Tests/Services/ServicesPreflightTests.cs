@@ -1,5 +1,4 @@
 using Dr.Findings;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Topology;

@@ -1,5 +1,4 @@
 using Dr.Errors;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Topology;
 using Dr.Recovery;
