@@ -93,7 +93,7 @@ public sealed class InstalledRelease : IDisposable
             found?.TextOf(ChartSetup.Waiting) ?? found?.TextOf(ConfigurationFile.Name);
     }
 
-    /// <summary>Tells the service of the kit that was written for that configuration.</summary>
+    /// <summary>Records for the service that a kit was written for that configuration.</summary>
     /// <param name="trusted">Public keys that it is to trust from now on.</param>
     public async Task RecordKitAsync(
         DrConfiguration configuration,
@@ -101,7 +101,7 @@ public sealed class InstalledRelease : IDisposable
         CancellationToken cancellationToken
     )
     {
-        var entries = trusted.ToDictionary(key => $"{key.Id}{RescueKit.PublicSuffix}", string? (key) => key.ToPem());
+        var entries = trusted.ToDictionary(key => $"{ReleaseKeys.Earlier}{key.Id}{RescueKit.PublicSuffix}", string? (key) => key.ToPem());
         entries[WrittenKit.FileName] = await File.ReadAllTextAsync(
             HelmRelease.PathOf(configuration, WrittenKit.FileName),
             cancellationToken

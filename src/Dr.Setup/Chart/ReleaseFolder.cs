@@ -68,13 +68,14 @@ internal sealed class ReleaseFolder(HelmRelease release, string given, string fi
         }
 
         using var prover = Identity.ParseFile(files.TextOf(ReleaseKeys.Prover)!, $"{release.Secret}")[0];
-        var trusted = files.Names.Where(name => name.EndsWith(RescueKit.PublicSuffix, StringComparison.Ordinal));
+        // Other public keys in the Secret are copies for the kit, and are trusted only while the values name them.
+        var earlier = files.Names.Where(name => name.StartsWith(ReleaseKeys.Earlier, StringComparison.Ordinal));
         var text = new ChartConfiguration(
             release,
             Encoding.UTF8.GetString(contents[ValuesFile]),
             $"{recovery}",
             $"{prover.Recipient}",
-            [.. trusted.OrderBy(name => name != NewKeyFiles.PublicKeyName).ThenBy(name => name, StringComparer.Ordinal)]
+            [NewKeyFiles.PublicKeyName, .. earlier.Order(StringComparer.Ordinal)]
         ).For(cluster);
         await File.WriteAllTextAsync(file, text, cancellationToken);
         return text;

@@ -17,6 +17,9 @@ internal sealed class ReleaseKeys(ApiClient api, HelmRelease release, ProgramEnv
 {
     public const string Prover = "prover.age";
 
+    /// <summary>Starts the name of the public key of an installation that this one continues.</summary>
+    public const string Earlier = "earlier-";
+
     private static readonly TimeSpan s_renewal = TimeSpan.FromDays(365);
 
     /// <summary>The entries for the certificate of etcd, unless those of the Secret still serve.</summary>

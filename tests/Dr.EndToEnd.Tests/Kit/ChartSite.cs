@@ -93,6 +93,7 @@ internal sealed class ChartSite(KubeadmSite site) : IDisposable
         var inside = $"{Lab.KubeadmScript} exec";
         await User.RunAsync(
             $$"""
+            unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY
             dr-service() { {{inside}} {{BuiltRelease.Folder}}/dr/dr-service "$@"; }
             dr-restore() { {{inside}} {{BuiltRelease.Folder}}/dr/dr-restore "$@"; }
             kubectl() { {{inside}} {{StockTools.Kubectl}} "$@"; }
@@ -123,7 +124,7 @@ internal sealed class ChartSite(KubeadmSite site) : IDisposable
         var output = "";
         try
         {
-            await Waiting.UntilAsync($"`{script}` prints '{text}'", TimeSpan.FromMinutes(8), PrintsAsync, Cancellation);
+            await Waiting.UntilAsync($"`{script}` prints '{text}'", TimeSpan.FromMinutes(5), PrintsAsync, Cancellation);
         }
         finally
         {
