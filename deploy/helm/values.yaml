@@ -62,8 +62,9 @@ rbac:
   extraRules: []
 
 persistence:
-  # Without a volume, a restart loses the state of alerts and pauses. It loses no backup.
-  enabled: true
+  # Without a volume, a restart loses pauses and the state of alerts, but no backup, and the service can move to any node.
+  # Default: false with `recipient`, unless `storageClass` is set; otherwise true.
+  enabled: null
   # A proof needs 17 times the etcd database, 15 times the stored SQL, and 512 MiB.
   size: 20Gi
   # Default: the cluster's default class.

@@ -32,5 +32,7 @@
 {{- end }}
 
 {{- define "dr.hasClaim" -}}
-{{ if and (include "dr.hasService" .) (le (int .Values.replicas) 1) (dig "enabled" true .Values.persistence) }}yes{{ end }}
+{{- $isWanted := .Values.persistence.enabled }}
+{{- if not (kindIs "bool" $isWanted) }}{{ $isWanted = or .Values.persistence.storageClass (not .Values.recipient) }}{{ end }}
+{{- if and (include "dr.hasService" .) (le (int .Values.replicas) 1) $isWanted }}yes{{ end }}
 {{- end }}

@@ -48,6 +48,7 @@ template:
           - --recipient={{ .Values.recipient }}
           {{- end }}
         env:
+          - {name: DR_SETUP_REVISION, value: {{ list .Values .Release.Revision .Chart.Version | toJson | sha256sum | trunc 16 | quote }}}
           - {name: AWS_SHARED_CREDENTIALS_FILE, value: /etc/dr/keys/aws}
           {{- with .Values.extraEnv }}{{ toYaml . | nindent 10 }}{{ end }}
         terminationMessagePolicy: FallbackToLogsOnError

@@ -10,9 +10,10 @@ metadata:
 spec:
   selector:
     matchLabels: {app: {{ $name }}}
+  minReadySeconds: 5
   updateStrategy:
-    # A node that is down must not hold up the others.
-    rollingUpdate: {maxUnavailable: 100%}
+    # A node keeps its pod until the next one runs. A node that is down, or lacks the image, does not hold up the others.
+    rollingUpdate: {maxSurge: 100%, maxUnavailable: 0}
   template:
     metadata:
       labels: {app: {{ $name }}}

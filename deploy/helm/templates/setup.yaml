@@ -40,7 +40,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   # A Job cannot be changed, so each change gets a new one. It is not a hook, because the other pods wait for its keys.
-  name: {{ $name }}-{{ list $job .Values .Release.Revision | toJson | sha256sum | trunc 8 }}
+  name: {{ $name }}-{{ $job | sha256sum | trunc 8 }}
   namespace: {{ .Release.Namespace }}
 spec: {{- $job | nindent 2 }}
 {{- if $discovers }}

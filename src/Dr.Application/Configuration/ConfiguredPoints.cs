@@ -17,7 +17,7 @@ using Dr.Verification;
 namespace Dr.Application.Configuration;
 
 /// <summary>Read-only access to the points of one cluster.</summary>
-public sealed class ConfiguredPoints : IDisposable
+public sealed class ConfiguredPoints : IDisposable, IAsyncDisposable
 {
     private readonly ConfiguredKeys _keys;
     private readonly string _state;
@@ -124,6 +124,12 @@ public sealed class ConfiguredPoints : IDisposable
     }
 
     public void Dispose() => (Reader as IDisposable)?.Dispose();
+
+    ValueTask IAsyncDisposable.DisposeAsync()
+    {
+        Dispose();
+        return ValueTask.CompletedTask;
+    }
 
     private async Task<RecoveryPoint> OpenAsync(RecoveryPointId id, CancellationToken cancellationToken)
     {

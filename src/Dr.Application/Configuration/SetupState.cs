@@ -15,6 +15,9 @@ public sealed record SetupState
     /// <summary>What is not protected, one sentence each.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
+    /// <summary>Identifies the values and the chart that the Job had.</summary>
+    public string? Revision { get; init; }
+
     /// <summary>Null if the last run has succeeded.</summary>
     public SetupFailure? Failure { get; init; }
 

@@ -18,8 +18,8 @@ internal sealed class DaemonSetHost(string name, string address, NodeDaemonSet d
 
     public IHostServices Services => new SystemdServices(this);
 
-    /// <inheritdoc cref="HostSet.CountLostPods"/>
-    public int LostPods => _pod.Losses;
+    /// <inheritdoc cref="NodePod.LostAt"/>
+    public long LostAt => _pod.LostAt;
 
     public Task<HostResult> RunAsync(HostCommand command, CancellationToken cancellationToken) =>
         RetryAsync(host => host.RunAsync(command, cancellationToken), cancellationToken);

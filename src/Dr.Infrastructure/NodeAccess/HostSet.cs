@@ -34,6 +34,6 @@ public sealed class HostSet
 
     public static bool IsOverSsh(IHost host) => host is SshHost or DaemonSetHost;
 
-    /// <summary>How often this process has lost a command with the pod that gave access to the host. Always 0 for other hosts.</summary>
-    public static int CountLostPods(IHost host) => (host as DaemonSetHost)?.LostPods ?? 0;
+    /// <summary>Whether this process has lost a command with the pod that gives access to the host, after that timestamp.</summary>
+    public static bool HasLostPodSince(IHost host, long timestamp) => (host as DaemonSetHost)?.LostAt > timestamp;
 }

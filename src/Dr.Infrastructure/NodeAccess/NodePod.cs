@@ -17,7 +17,7 @@ internal sealed class NodePod
     private readonly string _address;
     private readonly TimeProvider _clock;
     private PodRoute? _route;
-    private int _losses;
+    private long _lostAt;
 
     private NodePod(NodeDaemonSet daemonSet, string address, TimeProvider clock)
     {
@@ -26,7 +26,8 @@ internal sealed class NodePod
         _clock = clock;
     }
 
-    public int Losses => Volatile.Read(ref _losses);
+    /// <summary>The timestamp at which a command was last lost with the pod; 0 if none was.</summary>
+    public long LostAt => Volatile.Read(ref _lostAt);
 
     private ClusterConnectionOptions Connection =>
         new() { Kubeconfig = _daemonSet.Kubeconfig, Context = _daemonSet.Context };
@@ -49,7 +50,7 @@ internal sealed class NodePod
 
     public void RecordLoss(PodRoute route)
     {
-        Interlocked.Increment(ref _losses);
+        Volatile.Write(ref _lostAt, _clock.GetTimestamp());
         Forget(route);
     }
 

@@ -94,7 +94,7 @@ internal sealed class BrowseOptions
             );
         }
 
-        using var points = Points.Of(invocation, invocation.Value(_cluster));
+        var points = Points.Of(invocation, invocation.Value(_cluster));
         var sandbox = Points.SandboxOf(invocation, invocation.Value(_cluster));
         var source = await _moment.OpenAsync(invocation, points, point, [Part], sandbox, cancellationToken);
         ErrorCode? code = null;

@@ -73,7 +73,7 @@ internal sealed class HistoryCommand : DrCommand
             );
         }
 
-        using var points = Points.Of(invocation, invocation.Value(_cluster));
+        var points = Points.Of(invocation, invocation.Value(_cluster));
         var history = await Points.HistoryOfAsync(invocation, points, cancellationToken);
         var query = items is [var item]
             ? _what.Complete(invocation, item, await NamespaceAsync(invocation, cancellationToken), history.Types)

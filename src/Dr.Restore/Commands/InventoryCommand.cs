@@ -75,7 +75,7 @@ internal sealed class InventoryCommand : DrCommand
             );
         }
 
-        using var points = Points.Of(invocation, invocation.Value(_cluster));
+        var points = Points.Of(invocation, invocation.Value(_cluster));
         var text = invocation.Required(_point);
         var chosen = await invocation.WaitForAsync(
             points.Reader.Description,

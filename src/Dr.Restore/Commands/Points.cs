@@ -8,15 +8,18 @@ namespace Dr.Restore.Commands;
 /// <summary>The points that a command operates on.</summary>
 internal static class Points
 {
+    /// <summary>They stay open until the command ends, because a source that was opened from them still reads the store.</summary>
     /// <param name="cluster">May be null if only one cluster is configured.</param>
     /// <param name="uid">See <see cref="ConfiguredPoints.ClusterUid"/>.</param>
     public static ConfiguredPoints Of(Invocation invocation, string? cluster, string? uid = null)
     {
         var configuration = invocation.ReadConfiguration();
-        return new ConfiguredPoints(configuration, configuration.Cluster(cluster), invocation.ProgramEnvironment)
-        {
-            ClusterUid = uid,
-        };
+        return invocation.Own(
+            new ConfiguredPoints(configuration, configuration.Cluster(cluster), invocation.ProgramEnvironment)
+            {
+                ClusterUid = uid,
+            }
+        );
     }
 
     /// <summary>A sandbox for one point of the cluster. It is removed when the command ends.</summary>

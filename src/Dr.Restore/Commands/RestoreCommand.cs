@@ -276,7 +276,7 @@ internal sealed class RestoreCommand : DrCommand
             : null;
         if (target is not null)
         {
-            using var points = Points.Of(invocation, $"{cluster.Name}");
+            var points = Points.Of(invocation, $"{cluster.Name}");
             var history = await Points.HistoryOfAsync(invocation, points, cancellationToken);
             items = [.. items.Select(item => _what.Complete(invocation, item, target.Namespace, history.Types))];
             items = invocation.Value(_refill)

@@ -22,7 +22,7 @@ internal static class StoreRevisions
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            using var points = Points.Of(invocation, cluster);
+            var points = Points.Of(invocation, cluster);
             return await StoredEtcd.ReadAsync(points, either.Token).WaitAsync(either.Token);
         }
         catch (DrException exception) when (!either.IsCancellationRequested)

@@ -129,7 +129,12 @@ internal sealed class KitCommand : DrCommand
             await release.RecordKitAsync(configuration, [], cancellationToken);
         }
 
-        var notes = release?.State.Notes ?? [];
+        var stopped = release is null ? null : await release.AwaitServiceAsync(cancellationToken);
+        List<string> notes =
+        [
+            .. stopped is null ? [] : new[] { $"Everything: {stopped.Message}; {stopped.Hint}." },
+            .. release?.State.Notes ?? [],
+        ];
         var trial = await KitTrial.RunAsync(RescueKit.Read(file), configuration, environment, cancellationToken);
         invocation.Write(
             new Written(file, trial.Findings, notes),
@@ -140,7 +145,7 @@ internal sealed class KitCommand : DrCommand
                 InitText.List(console, "Not protected", notes);
             }
         );
-        return trial.HasFailed ? ErrorCode.Degraded : null;
+        return trial.HasFailed || stopped is not null ? ErrorCode.Degraded : null;
     }
 
     private static bool IsKit(string file) => file.EndsWith(".tar", StringComparison.OrdinalIgnoreCase);

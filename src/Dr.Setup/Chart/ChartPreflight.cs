@@ -44,7 +44,7 @@ internal sealed class ChartPreflight(ApiClient api, HelmRelease release)
             throw new DrException(
                 ErrorCode.Usage,
                 $"the service cannot start: the claim {name.Namespace}/{name.Name} gets no volume, because the cluster has no default storage class",
-                "upgrade the release with `--set persistence.storageClass=NAME`, or with `--set persistence.enabled=false`"
+                "set the value `persistence.storageClass`, or `persistence.enabled` to false, and upgrade the release"
             );
         }
     }

@@ -9,6 +9,7 @@ using Dr.Setup.Discovery;
 using Dr.Setup.Tools;
 using Dr.Sources.Kubernetes.Capture;
 using Dr.Sources.Volumes.Cluster;
+using Dr.Stores;
 
 namespace Dr.Setup.Chart;
 
@@ -30,6 +31,9 @@ public sealed class ChartSetup(
     /// <summary>The entry that has dr.yaml while its store has the points of another installation.</summary>
     internal const string Waiting = "waiting.yaml";
 
+    /// <summary>The variable of the Job that has <see cref="SetupState.Revision"/>.</summary>
+    internal const string RevisionVariable = "DR_SETUP_REVISION";
+
     private static readonly ResourceType s_roles = new(
         "rbac.authorization.k8s.io",
         "v1",
@@ -41,6 +45,7 @@ public sealed class ChartSetup(
     private readonly ReleaseFolder _folder = new(release, given, file, environment.Clock);
     private readonly ChartPreflight _preflight = new(api, release);
     private readonly ReleaseKeys _keys = new(api, release, environment);
+    private readonly ServicePods _service = new(api, release);
     private SetupState _state = new();
 
     /// <summary>For a service that is set up by other means.</summary>
@@ -51,8 +56,17 @@ public sealed class ChartSetup(
     public async Task<DiscoveredCluster> RunAsync(Recipient recovery, CancellationToken cancellationToken)
     {
         await CreateNodeKeysAsync(cancellationToken);
+        if (!await _keys.HasSigningKeyAsync(cancellationToken))
+        {
+            // The Secret was deleted. The kubelet would give a running service the new keys, which no kit trusts.
+            await _service.StopAsync(cancellationToken);
+        }
+
         var files = await _keys.CreateForServiceAsync(cancellationToken);
-        _state = SetupState.Parse(files.TextOf(SetupState.Entry));
+        _state = SetupState.Parse(files.TextOf(SetupState.Entry)) with
+        {
+            Revision = environment.Variable(RevisionVariable),
+        };
         try
         {
             var cluster = await SetUpAsync(files, recovery, cancellationToken);
@@ -62,7 +76,12 @@ public sealed class ChartSetup(
         catch (DrException exception) when (exception.Code != ErrorCode.Cancelled)
         {
             var since = _state.Failure?.Since ?? environment.Clock.GetUtcNow();
-            var failure = new SetupFailure(exception.Message, exception.Hint, since, exception.Code == ErrorCode.Usage);
+            var failure = new SetupFailure(
+                exception.Message,
+                exception.Hint,
+                since,
+                exception is { Code: ErrorCode.Usage } or StoreException { IsTransient: false }
+            );
             await SaveAsync(_state with { Failure = failure }, cancellationToken);
             throw;
         }
@@ -85,7 +104,7 @@ public sealed class ChartSetup(
         ).RunAsync(cancellationToken);
         var entries = ReleaseKeys.RenewEtcd(files, cluster.EtcdCredentials, environment.Clock.GetUtcNow());
         var text = await _folder.WriteAsync(files, entries, recovery, cluster, cancellationToken);
-        var configuration = DrConfiguration.Read(file, environment.Variable);
+        var configuration = ReadConfiguration();
         var active = files.TextOf(ConfigurationFile.Name) is { } earlier ? TryParse(earlier) : null;
         RefuseLostEtcd(active, cluster);
         foreach (var path in ReleaseFolder.PublicFilesOf(configuration).Distinct().Where(File.Exists))
@@ -104,6 +123,20 @@ public sealed class ChartSetup(
         await PublishAsync(text, cancellationToken);
         await _preflight.RequireStateAsync(cancellationToken);
         return cluster with { NotDiscovered = [.. notes, .. cluster.NotDiscovered] };
+    }
+
+    private DrConfiguration ReadConfiguration()
+    {
+        try
+        {
+            return DrConfiguration.Read(file, environment.Variable);
+        }
+        catch (ConfigurationException exception)
+        {
+            throw exception.WithHint(
+                "that file is written from the value `config`: correct the key there, and upgrade the release"
+            );
+        }
     }
 
     private DrConfiguration? TryParse(string text)
@@ -163,7 +196,7 @@ public sealed class ChartSetup(
         throw new DrException(
             ErrorCode.Usage,
             $"{points.Reader.Description} already has points of {cluster.Name}, from another installation",
-            $"to continue that protection, run `dr-service init --kit FILE --release {release} --name {cluster.Name}` on your own machine; for another cluster, or if the kit is lost, upgrade the release with `--set 'config.clusters[0].name=NAME'`"
+            $"to continue that protection, run `dr-service init --kit FILE --release {release} --name {cluster.Name}` on your own machine; for another cluster, or if the kit is lost, set another name in the value `config.clusters[0].name`, and upgrade the release"
         );
     }
 
@@ -211,21 +244,7 @@ public sealed class ChartSetup(
             return;
         }
 
-        // A change to the Deployment would be a difference that GitOps reverts.
-        foreach (
-            var pod in await api.ListPodsAsync(
-                release.Namespace,
-                ("labelSelector", $"app={release.Service}"),
-                cancellationToken
-            )
-        )
-        {
-            await api.DeleteAsync(
-                new(ApiTypes.Pods, release.Namespace, pod.TextAt("metadata", "name")!),
-                cancellationToken,
-                isGraceful: true
-            );
-        }
+        await _service.RestartAsync(cancellationToken);
 
         _state = _state with { StartedWith = digest };
     }

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
@@ -17,6 +18,7 @@ public sealed class InstalledRelease : IDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("dr-release").FullName;
     private readonly ProgramEnvironment _environment;
     private readonly Action<string> _note;
+    private JsonNode? _job;
 
     private InstalledRelease(HelmRelease name, ApiClient api, Invocation invocation)
     {
@@ -34,6 +36,12 @@ public sealed class InstalledRelease : IDisposable
     public SetupState State { get; private set; } = new();
 
     private string Logs => $"kubectl -n {Name.Namespace} logs -l app={Name.Setup} --tail=20";
+
+    private string? Revision =>
+        _job.ListAt("template", "spec", "containers")[0]
+            .ListAt("env")
+            .First(entry => entry.TextAt("name") == ChartSetup.RevisionVariable)
+            .TextAt("value");
 
     private ObjectName CronJob => new(ApiTypes.CronJobs, Name.Namespace, Name.Setup);
 
@@ -53,7 +61,8 @@ public sealed class InstalledRelease : IDisposable
         var release = new InstalledRelease(name, api, invocation);
         try
         {
-            return await api.FindAsync(release.CronJob, cancellationToken) is not null
+            release._job = (await api.FindAsync(release.CronJob, cancellationToken)).At("spec", "jobTemplate", "spec");
+            return release._job is not null
                 ? release
                 : throw new DrException(
                     ErrorCode.Usage,
@@ -84,10 +93,10 @@ public sealed class InstalledRelease : IDisposable
     public async Task<DrConfiguration> AwaitConfigurationAsync(CancellationToken cancellationToken)
     {
         var files = await AwaitAsync(
-            found => TextOf(found) is not null || State.Failure is { NeedsUser: true },
+            found => State is { Revision: not null, Failure: null or { NeedsUser: true } },
             cancellationToken
         );
-        return TextOf(files) is { } text ? Copy(files!, text) : throw NotSetUp();
+        return State.Revision is not null && TextOf(files) is { } text ? Copy(files!, text) : throw NotSetUp();
 
         static string? TextOf(SecretFiles? found) =>
             found?.TextOf(ChartSetup.Waiting) ?? found?.TextOf(ConfigurationFile.Name);
@@ -101,7 +110,10 @@ public sealed class InstalledRelease : IDisposable
         CancellationToken cancellationToken
     )
     {
-        var entries = trusted.ToDictionary(key => $"{ReleaseKeys.Earlier}{key.Id}{RescueKit.PublicSuffix}", string? (key) => key.ToPem());
+        var entries = trusted.ToDictionary(
+            key => $"{ReleaseKeys.Earlier}{key.Id}{RescueKit.PublicSuffix}",
+            string? (key) => key.ToPem()
+        );
         entries[WrittenKit.FileName] = await File.ReadAllTextAsync(
             HelmRelease.PathOf(configuration, WrittenKit.FileName),
             cancellationToken
@@ -109,8 +121,8 @@ public sealed class InstalledRelease : IDisposable
         await SecretFiles.SetAsync(Api, Name.Secret, entries, cancellationToken);
     }
 
-    /// <summary>Runs its Job now, and waits until that has succeeded.</summary>
-    /// <returns>Why it has not; null if it has.</returns>
+    /// <summary>Runs its Job now, and waits until the service runs.</summary>
+    /// <returns>Why it does not; null if it does.</returns>
     public async Task<DrException?> RepeatSetupAsync(CancellationToken cancellationToken)
     {
         // Without its state, the Job also stores the programs of this cluster, and restarts the service.
@@ -120,7 +132,7 @@ public sealed class InstalledRelease : IDisposable
             new Dictionary<string, string?> { [SetupState.Entry] = null },
             cancellationToken
         );
-        var spec = (await Api.FindAsync(CronJob, cancellationToken)).At("spec", "jobTemplate", "spec")!.DeepClone();
+        var spec = _job!.DeepClone();
         spec["ttlSecondsAfterFinished"] = 3600;
         var job = new
         {
@@ -130,8 +142,14 @@ public sealed class InstalledRelease : IDisposable
             Spec = spec,
         };
         await Api.CreateAsync(ApiTypes.Jobs, Name.Namespace, DrJson.ToBytes(job), ApiWrite.Plain, cancellationToken);
-        return IsSetUp(await AwaitAsync(IsSetUp, cancellationToken)) ? null : NotSetUp();
+        return IsSetUp(await AwaitAsync(IsSetUp, cancellationToken))
+            ? await AwaitServiceAsync(cancellationToken)
+            : NotSetUp();
     }
+
+    /// <inheritdoc cref="ServicePods.AwaitReadyAsync"/>
+    public Task<DrException?> AwaitServiceAsync(CancellationToken cancellationToken) =>
+        new ServicePods(Api, Name).AwaitReadyAsync(cancellationToken);
 
     public void Dispose()
     {
@@ -140,16 +158,14 @@ public sealed class InstalledRelease : IDisposable
     }
 
     private bool IsSetUp(SecretFiles? files) =>
-        files?.TextOf(ConfigurationFile.Name) is not null
-        && files.TextOf(SetupState.Entry) is not null
-        && State.Failure is null;
+        files?.TextOf(ConfigurationFile.Name) is not null && State is { Revision: not null, Failure: null };
 
     private DrException NotSetUp() =>
         State.Failure is { } failure
             ? new(
                 ErrorCode.Failed,
                 $"the setup of {Name} has failed: {failure.Message}",
-                $"{failure.Hint}; the setup is retried within a few minutes, or at once by `helm upgrade`"
+                $"{failure.Hint}; the setup is retried within a few minutes, and by every upgrade"
             )
             : new(
                 ErrorCode.Failed,
@@ -164,7 +180,11 @@ public sealed class InstalledRelease : IDisposable
             () => SecretFiles.FindAsync(Api, Name.Secret, cancellationToken),
             files =>
             {
-                State = SetupState.Parse(files?.TextOf(SetupState.Entry));
+                // That of an earlier upgrade says nothing about the present values.
+                State =
+                    SetupState.Parse(files?.TextOf(SetupState.Entry)) is var state && state.Revision == Revision
+                        ? state
+                        : new();
                 var isDone = isFinal(files);
                 if (!isDone)
                 {

@@ -90,7 +90,7 @@ public sealed class ReleaseContinuation(
             throw new DrException(
                 ErrorCode.Usage,
                 $"cannot continue with {kit.File}: it would not open the backups of {release.Name}, which has another recipient",
-                $"upgrade the release with `--set recipient={held[0]}`, then run this command again"
+                $"set the value `recipient` to {held[0]}, upgrade the release, and run this command again"
             );
         }
     }

@@ -75,6 +75,10 @@ internal sealed class ReleaseKeys(ApiClient api, HelmRelease release, ProgramEnv
         }
     }
 
+    public async Task<bool> HasSigningKeyAsync(CancellationToken cancellationToken) =>
+        (await SecretFiles.FindAsync(api, release.Secret, cancellationToken))?.TextOf(NewKeyFiles.SigningKeyName)
+            is not null;
+
     /// <returns>All entries of the release's Secret.</returns>
     public async Task<SecretFiles> CreateForServiceAsync(CancellationToken cancellationToken)
     {

@@ -25,13 +25,15 @@ internal sealed class NodeCopies(
 {
     private readonly ConcurrentDictionary<string, Lazy<Task<VolumeCopy>>> _nodes = new();
 
-    // As counted before each node was used.
-    private readonly ConcurrentDictionary<IHost, int> _lostPods = new();
+    private readonly ConcurrentBag<IHost> _hosts = [];
+
+    // Before the search for servers, which takes a lost pod for a node without any.
+    private readonly long _startedAt = options.Tools.Clock.GetTimestamp();
 
     public string Namespace => space;
 
     /// <summary>Whether a command was lost with the pod that gave access to one of the nodes.</summary>
-    public bool HasLostPod => _lostPods.Any(pair => HostSet.CountLostPods(pair.Key) > pair.Value);
+    public bool HasLostPod => _hosts.Any(host => HostSet.HasLostPodSince(host, _startedAt));
 
     /// <summary>About the nodes that were prepared.</summary>
     public ConcurrentQueue<Finding> Findings { get; } = [];
@@ -95,8 +97,7 @@ internal sealed class NodeCopies(
 
     private async Task<VolumeCopy> PrepareAsync(string? name)
     {
-        var host = await survey.Site.ConnectAsync(name, cancellationToken);
-        _lostPods[host] = HostSet.CountLostPods(host);
+        _hosts.Add(await survey.Site.ConnectAsync(name, cancellationToken));
         var program = await survey.Site.InstallNodeProgramAsync(name, cancellationToken);
         foreach (var finding in await PodFreeze.FindAbandonedAsync(program, space, cancellationToken))
         {

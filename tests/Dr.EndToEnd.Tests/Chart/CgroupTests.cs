@@ -20,7 +20,11 @@ public sealed class CgroupTests
             $"dr-test-{Environment.ProcessId}",
         ];
 
-        var result = await StockTools.RunAsync("unshare", arguments, cancellationToken: TestContext.Current.CancellationToken);
+        var result = await StockTools.RunAsync(
+            "unshare",
+            arguments,
+            cancellationToken: TestContext.Current.CancellationToken
+        );
 
         Assert.Equal("node1 0::/", result.Succeeded().Output.Trim());
     }

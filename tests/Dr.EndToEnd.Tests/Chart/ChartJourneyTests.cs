@@ -33,8 +33,9 @@ public sealed class ChartJourneyTests : IAsyncDisposable
         await InstallAsync();
         await _chart.MoveToAsync("colleague", "rescue-kit.tar");
         await RollBackAsync();
-        await JoinWorkerAsync();
         await UpgradeAsync();
+        await JoinWorkerAsync();
+        await UndoDeletionAsync();
         await LoseClusterAsync();
         await ContinueAsync();
     }
@@ -52,7 +53,7 @@ public sealed class ChartJourneyTests : IAsyncDisposable
         await _gitea.InstallAsync();
         await _gitea.AddAsync("first");
         await PrepareAsync(1, 2);
-        await ChartSite.AddStateVolumeAsync(_site);
+
         await _chart.StartAsync();
 
         var readme = await _chart.CreateIdentityAsync();
@@ -110,13 +111,28 @@ public sealed class ChartJourneyTests : IAsyncDisposable
         );
     }
 
+    private async Task UndoDeletionAsync()
+    {
+        var content = await _site.LabAsync("ssh", "3", "sha256sum </srv/notes/content");
+        await _chart.User.RunAsync("kubectl delete namespace notes && kubectl delete pv notes");
+        await _site.LabAsync("ssh", "3", "rm -r /srv/notes");
+
+        var (_, report) = await _chart.TryAsync("dr-restore restore namespace/notes --before-deletion --yes");
+
+        Assert.True(
+            content == (await _site.TryAsync("ssh", "3", "sha256sum </srv/notes/content")).Output.Trim(),
+            report
+        );
+    }
+
+    // A new claim waits for the next scheduled backup, so this also makes that every minute.
     private async Task UpgradeAsync()
     {
         var keys = await _chart.User.RunAsync(Keys);
 
         await _chart.User.RunAsync(
             """
-            helm -n dr-system upgrade dr dr-chart.tgz --reuse-values --set 'config.clusters[0].continuous.keep=8d' --wait --wait-for-jobs
+            helm -n dr-system upgrade dr dr-chart.tgz --reuse-values --set 'config.clusters[0].continuous.keep=8d,config.schedule.volumes=* * * * *' --wait --wait-for-jobs
             helm -n dr-system get values dr -o yaml >values.yaml
             helm -n dr-system template dr dr-chart.tgz -f values.yaml | kubectl apply -f -
             kubectl -n dr-system wait --for=condition=complete jobs --all --timeout=5m
@@ -150,7 +166,7 @@ public sealed class ChartJourneyTests : IAsyncDisposable
 
     private async Task ContinueAsync()
     {
-        await _chart.User.RunAsync($"{_chart.HelmInstall()} --set persistence.enabled=false");
+        await _chart.User.RunAsync(_chart.HelmInstall());
         var (_, refusal) = await _chart.TryAsync("dr-service kit --release dr-system/dr");
         Assert.Contains("already has points of production", refusal, StringComparison.Ordinal);
 

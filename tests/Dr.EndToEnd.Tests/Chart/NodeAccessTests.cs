@@ -34,6 +34,7 @@ public sealed class NodeAccessTests : IAsyncDisposable
         await DeleteDuringPauseAsync();
         await AssertRefusedAsync("client", "Permission denied");
         await AssertRefusedAsync("host.pub", "Host key verification failed|IDENTIFICATION HAS CHANGED");
+        await LoseKeysAsync();
         await ServeOutsideAsync();
     }
 
@@ -62,8 +63,8 @@ public sealed class NodeAccessTests : IAsyncDisposable
         await _chart.User.RunAsync(
             string.Join('\n', forbidden.Split('`').Where(part => part.StartsWith("kubectl ", StringComparison.Ordinal)))
         );
-        await _chart.User.RunAsync(Upgrade);
-        await _chart.AwaitAsync($"{Kit} || true", "no default storage class");
+        await _chart.User.RunAsync($"{Upgrade} --set persistence.enabled=true");
+        Assert.Contains("no default storage class", (await _chart.TryAsync(Kit)).Output, StringComparison.Ordinal);
         await _chart.User.RunAsync($"{Upgrade} --set persistence.enabled=false --wait --wait-for-jobs");
         await _chart.AwaitAsync($"{ChartSite.InService} dr-restore status || true", "no rescue kit was written");
         await _chart.User.RunAsync(Kit);
@@ -117,6 +118,22 @@ public sealed class NodeAccessTests : IAsyncDisposable
         Assert.NotEqual(0, code);
         Assert.Matches(refusal, output.ReplaceLineEndings(" "));
         await _chart.User.RunAsync("set_entry \"$saved\"");
+    }
+
+    private async Task LoseKeysAsync()
+    {
+        await _chart.User.RunAsync($"{ChartSite.Kubectl} delete secret dr-keys && {Upgrade}");
+
+        Assert.Contains("already has points", (await _chart.TryAsync(Kit)).Output, StringComparison.Ordinal);
+        Assert.Equal(
+            "Pending",
+            await _chart.User.RunAsync(
+                $"{ChartSite.Kubectl} get pods -l app=dr-service -o 'jsonpath={{.items[*].status.phase}}'"
+            )
+        );
+        await _chart.User.RunAsync("dr-service init --kit rescue-kit.tar");
+        await _chart.AwaitAsync($"{ChartSite.InService} dr-service backup production --namespace default", "data-db-0");
+        await _chart.User.RunAsync("dr-restore get latest volumes:default/data-db-0/files/random --at now >/dev/null");
     }
 
     private async Task ServeOutsideAsync()
