@@ -78,7 +78,7 @@ public sealed record WrittenKit(
                     $"{cluster.Name}",
                     $"the rescue kit of {HumanText.Time(kit.WrittenAt)} lacks {string.Join("; ", lacking)}",
                     configuration.Release is { } release
-                        ? $"fetch the kit from the safe, write it again with `dr-service kit --release {release} --to FILE`, and replace its copies"
+                        ? $"fetch the kit from the safe, write it again with `dr-service kit --release {release} --to FILE`, with `--from` for a new identity, and replace its copies"
                         : "fetch the kit from the safe, write it again with `dr-service kit --to FILE`, and replace its copies"
                 )
                 : null;

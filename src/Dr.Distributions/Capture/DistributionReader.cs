@@ -163,8 +163,8 @@ public sealed class DistributionReader(Distribution distribution, Func<string, I
         }
 
         var message = $"its own settings and node password are not captured: {first!.Message}";
-        const string Hint = "let Dr log in to that machine as to the servers (distribution.ssh in dr.yaml)";
-        return (node.Name, null, new Finding(Severity.Notice, Codes.Distribution.NodeUnread, node.Name, message, Hint));
+        var hint = $"{first.Hint}; Dr logs in as distribution.ssh in dr.yaml says";
+        return (node.Name, null, new Finding(Severity.Notice, Codes.Distribution.NodeUnread, node.Name, message, hint));
     }
 
     private static IEnumerable<Finding> Limits(DistributionCluster cluster) =>

@@ -19,6 +19,7 @@ public sealed class InstalledRelease : IDisposable
     private readonly ProgramEnvironment _environment;
     private readonly Action<string> _note;
     private JsonNode? _job;
+    private string? _obstacle;
 
     private InstalledRelease(HelmRelease name, ApiClient api, Invocation invocation)
     {
@@ -36,6 +37,8 @@ public sealed class InstalledRelease : IDisposable
     public SetupState State { get; private set; } = new();
 
     private string Logs => $"kubectl -n {Name.Namespace} logs -l app={Name.Setup} --tail=20";
+
+    private string Reason => (_obstacle ?? State.Failure?.Message) is { } reason ? $": {reason}" : "";
 
     private string? Revision =>
         _job.ListAt("template", "spec", "containers")[0]
@@ -169,15 +172,19 @@ public sealed class InstalledRelease : IDisposable
             )
             : new(
                 ErrorCode.Failed,
-                $"the setup of {Name} has not finished within {s_setup.TotalMinutes:0} minutes",
-                $"read `kubectl -n {Name.Namespace} get pods` and `{Logs}`"
+                $"the setup of {Name} has not finished within {s_setup.TotalMinutes:0} minutes{Reason}",
+                $"read `kubectl -n {Name.Namespace} get pods` and `{Logs}`; the nodes need the image of the value `image`"
             );
 
     private Task<SecretFiles?> AwaitAsync(Func<SecretFiles?, bool> isFinal, CancellationToken cancellationToken)
     {
         var poll = new Poll(_environment.Clock, s_setup) { Progress = _note };
         return poll.UntilAsync(
-            () => SecretFiles.FindAsync(Api, Name.Secret, cancellationToken),
+            async () =>
+            {
+                _obstacle = await FindObstacleAsync(cancellationToken);
+                return await SecretFiles.FindAsync(Api, Name.Secret, cancellationToken);
+            },
             files =>
             {
                 // That of an earlier upgrade says nothing about the present values.
@@ -188,15 +195,27 @@ public sealed class InstalledRelease : IDisposable
                 var isDone = isFinal(files);
                 if (!isDone)
                 {
-                    poll.Report(
-                        $"waiting for the setup of {Name}{(State.Failure is { } failure ? $": {failure.Message}" : "")}"
-                    );
+                    poll.Report($"waiting for the setup of {Name}{Reason}");
                 }
 
                 return isDone;
             },
             cancellationToken
         );
+    }
+
+    // A Job whose pod cannot start records nothing.
+    private async Task<string?> FindObstacleAsync(CancellationToken cancellationToken)
+    {
+        var pods = await Api.ListPodsAsync(Name.Namespace, ("labelSelector", $"app={Name.Setup}"), cancellationToken);
+        var withoutImage = pods.SelectMany(pod => pod.ListAt("status", "containerStatuses"))
+            .FirstOrDefault(status =>
+                status.TextAt("state", "waiting", "reason")
+                    is "ErrImagePull"
+                        or "ImagePullBackOff"
+                        or "ErrImageNeverPull"
+            );
+        return withoutImage is null ? null : $"its node cannot get the image {withoutImage.TextAt("image")}";
     }
 
     private DrConfiguration Copy(SecretFiles files, string text)

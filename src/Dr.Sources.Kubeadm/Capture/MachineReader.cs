@@ -98,7 +98,7 @@ internal sealed class MachineReader(Func<string, IHost> login)
                 Codes.Kubeadm.NodeUnread,
                 node.Name,
                 $"its own settings and files are not captured: {failure!.Message}",
-                "let Dr log in to that machine as to the control planes (kubeadm.ssh in dr.yaml)"
+                $"{failure.Hint}; Dr logs in as kubeadm.ssh in dr.yaml says"
             )
         );
     }

@@ -1,4 +1,3 @@
-using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Chart;

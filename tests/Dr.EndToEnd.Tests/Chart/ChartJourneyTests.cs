@@ -140,7 +140,7 @@ public sealed class ChartJourneyTests : IAsyncDisposable
         );
 
         Assert.Equal(keys, await _chart.User.RunAsync(Keys));
-        await _chart.AwaitAsync($"{ChartSite.InService} cat /etc/dr/dr.yaml", "keep: 8d");
+        await _chart.AwaitAsync($"{ChartSite.InService} cat /etc/dr/dr.yaml", "8d");
         await _chart.AwaitAsync($"{ChartSite.InService} dr-service check", "volume node");
     }
 

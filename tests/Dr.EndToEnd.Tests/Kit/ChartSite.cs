@@ -12,6 +12,9 @@ internal sealed class ChartSite(KubeadmSite site) : IDisposable
     public const string Kubectl = "kubectl -n dr-system";
     public const string InService = $"{Kubectl} exec deploy/dr-service --";
 
+    // A command that a restart of its pod has killed holds its lease for five minutes.
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(8);
+
     private RunningProgram? _bucket;
     private PageShell? _shell;
 
@@ -124,7 +127,7 @@ internal sealed class ChartSite(KubeadmSite site) : IDisposable
         var output = "";
         try
         {
-            await Waiting.UntilAsync($"`{script}` prints '{text}'", TimeSpan.FromMinutes(5), PrintsAsync, Cancellation);
+            await Waiting.UntilAsync($"`{script}` prints '{text}'", s_timeout, PrintsAsync, Cancellation);
         }
         finally
         {
