@@ -1,6 +1,7 @@
 using System.IO.MemoryMappedFiles;
 using Dr.Modules.Nodes;
 using Dr.Node.Protocol;
+using Dr.Testing.Servers;
 using static Dr.Node.Tests.NodeFixture;
 
 namespace Dr.Node.Tests;
@@ -102,6 +103,84 @@ public sealed class RoundTests : IAsyncLifetime
         }
     }
 
+    [Theory]
+    [InlineData("ln inbox/b archive/2; rm inbox/twin", true)]
+    [InlineData("chown 7 ../outside/b", false)]
+    [InlineData("echo 3 >../outside/b; ln inbox/b archive/2", false)]
+    public async Task A_file_that_only_gains_or_loses_a_hard_link_is_unchanged(string change, bool isAccepted)
+    {
+        await TrackAsync(
+            "mkdir inbox archive; echo 1 | tee inbox/{a,b,twin}; ln inbox/b ../outside; ln inbox/twin archive"
+        );
+        await _node.ShellAsync("cd volume; ln inbox/a archive/1");
+        await ConvergeAsync();
+
+        await _node.ShellAsync($"cd volume; {change}");
+
+        Assert.Equal(isAccepted ? [] : ["inbox/b"], (await RunAsync(RoundKind.Confirm)).Changed);
+        Assert.Equal("1", (await OnlyFileAsync()).Name);
+        Assert.Equal(["inbox/a"], (await _session.RequestAsync(new ReadChanges(Name), Cancellation)).Linked.Keys);
+    }
+
+    [Fact]
+    public async Task Without_enough_watches_only_the_confirmation_lists_the_other_directories()
+    {
+        await TrackFewAsync();
+
+        await _node.ShellAsync("cd volume; echo 2 | tee */file");
+
+        Assert.InRange((await RunAsync(RoundKind.Check)).Changed.Count, 1, 15);
+        Assert.NotEmpty((await RunAsync(RoundKind.Confirm)).Changed);
+        await ConvergeAsync();
+        Assert.Empty((await RunAsync(RoundKind.Confirm)).Changed);
+        Assert.Equal(60, (await ChangedFilesAsync()).Count);
+    }
+
+    [Fact]
+    public async Task A_pause_lists_the_directories_without_a_watch_so_that_later_changes_do_not_count()
+    {
+        await TrackFewAsync();
+        await _node.ShellAsync("cd volume; echo 2 | tee *[02468]/file");
+        Assert.NotEmpty((await RunAsync(RoundKind.Confirm)).Changed);
+        await _node.ShellAsync("cd volume; echo 2 | tee *1/file");
+
+        await ConvergeAsync(isFrozen: true);
+        await _node.ShellAsync("cd volume; echo 3 | tee */file");
+
+        Assert.Empty((await RunAsync(RoundKind.Confirm)).Changed);
+        Assert.Equal(36, (await ChangedFilesAsync()).Count);
+    }
+
+    [Fact]
+    public async Task A_large_file_that_never_rests_is_not_read_again_until_a_pause()
+    {
+        const long Size = 300 << 20;
+        await TrackAsync($"truncate -s {Size} file");
+        var writer = _node.Spawn(
+            """
+            exec python3 -c 'import os, time
+            file = os.open("volume/file", os.O_RDWR)
+            for n in range(10**6): os.pwrite(file, b"%d" % n, 0); time.sleep(0.002)'
+            """
+        );
+        await using (writer)
+        {
+            await Waiting.UntilAsync(
+                "the node gives up",
+                TimeSpan.FromMinutes(1),
+                async _ => (await RunAsync(RoundKind.Converge)).CannotConverge,
+                Cancellation
+            );
+        }
+
+        var read = await _node.ShellAsync(
+            $"awk '/rchar/ {{print $2}}' /proc/$(pgrep -nf '^{_node.PathOf("node")}/')/io"
+        );
+        Assert.InRange(long.Parse(read, provider: null), Size, 6 * Size);
+        await ConvergeAsync(isFrozen: true);
+        await _node.ShellAsync($"cmp volume/file node/.dr-copy-*/{(await OnlyFileAsync()).Copy}");
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _session.DisposeAsync();
@@ -126,19 +205,39 @@ public sealed class RoundTests : IAsyncLifetime
         Assert.False((await RunAsync(RoundKind.Converge)).WasChanged);
     }
 
-    private async Task ConvergeAsync() => Assert.Empty((await RunAsync(RoundKind.Converge)).Changed);
-
-    private async Task<VolumeRound> RunAsync(RoundKind kind)
+    // A user namespace has a limit of its own, so that other processes keep their watches.
+    private Task TrackFewAsync()
     {
-        var round = Assert.Single((await _session.RequestAsync(new RunRound(kind, [Name]), Cancellation)).Volumes);
+        const string Limit = "echo 40 >/proc/sys/user/max_inotify_watches && exec \"$@\"";
+        _node.Program = _node.Program with
+        {
+            Command = ["unshare", "--map-root-user", "sh", "-c", Limit, "sh", .. _node.Program.Command],
+        };
+        return TrackAsync("mkdir {1..60}; echo 1 | tee {1..60}/file");
+    }
+
+    private Task ConvergeAsync(bool isFrozen = false) =>
+        Waiting.UntilAsync(
+            "a round finds no change",
+            TimeSpan.FromSeconds(10),
+            async _ => (await RunAsync(RoundKind.Converge, isFrozen)).Changed.Count == 0,
+            Cancellation
+        );
+
+    private async Task<VolumeRound> RunAsync(RoundKind kind, bool isFrozen = false)
+    {
+        var request = new RunRound(kind, [Name]) { IsFrozen = isFrozen };
+        var round = Assert.Single((await _session.RequestAsync(request, Cancellation)).Volumes);
         Assert.Null(round.Failure);
         return round;
     }
 
-    private async Task<ChangedFile> OnlyFileAsync() =>
-        Assert.Single(
-            (await _session.RequestAsync(new ReadChanges(Name), Cancellation)).Directories.SelectMany(directory =>
+    private async Task<ChangedFile> OnlyFileAsync() => Assert.Single(await ChangedFilesAsync());
+
+    private async Task<List<ChangedFile>> ChangedFilesAsync() =>
+        [
+            .. (await _session.RequestAsync(new ReadChanges(Name), Cancellation)).Directories.SelectMany(directory =>
                 directory.Files
-            )
-        );
+            ),
+        ];
 }

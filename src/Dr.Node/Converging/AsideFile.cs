@@ -15,7 +15,10 @@ internal sealed class AsideFile(AsideLimits limits) : IDisposable
 
     private static readonly TimeSpan s_longestWait = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan s_idle = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_longestUnrest = TimeSpan.FromSeconds(5);
 
+    private TimeSpan _readTime;
+    private long? _unrestSince;
     private ulong _stamp;
     private long _stampSeen;
     private int _rewrites;
@@ -35,7 +38,29 @@ internal sealed class AsideFile(AsideLimits limits) : IDisposable
     /// <summary>Whether each round must check it. Databases write to large files with asynchronous I/O, which causes no events.</summary>
     public bool NeedsPolling => !IsSettled || Growing is not null || (_rewrites > 0 && !IsSmall);
 
+    /// <summary>For some seconds, it has been written more often than it can be read.</summary>
+    public bool NeverRests => _unrestSince is { } since && Stopwatch.GetElapsedTime(since) > s_longestUnrest;
+
     public bool HasStampOf(in FileStatus status) => _stamp == status.Stamp;
+
+    /// <summary>Whether a large file that has spoiled a read must wait for the next one, until it has rested as long as that takes.</summary>
+    public bool MustRest(in FileStatus status)
+    {
+        if (IsSmall || _rewrites == 0)
+        {
+            return false;
+        }
+
+        Observe(status);
+        if (Stopwatch.GetElapsedTime(_stampSeen) >= _readTime)
+        {
+            return false;
+        }
+
+        IsSettled = false;
+        _unrestSince ??= Stopwatch.GetTimestamp();
+        return true;
+    }
 
     /// <param name="distrustsStamp">Its stamp says nothing about its content, as for a mapped file.</param>
     /// <returns>Whether its content has changed.</returns>
@@ -52,7 +77,9 @@ internal sealed class AsideFile(AsideLimits limits) : IDisposable
         IsSettled = !distrustsStamp && (waits || remaining <= TimeSpan.Zero);
         FileBlocks.WaitForRunningWrite(source);
         var hadContent = Copy.Length > 0;
+        var started = Stopwatch.GetTimestamp();
         var change = Update(source, 0, status.Size);
+        (_readTime, _unrestSince) = (Stopwatch.GetElapsedTime(started), null);
         if (
             change == ContentChange.Appended
             && hadContent

@@ -45,6 +45,7 @@ internal sealed class Convergence(SpaceReservation space, CancellationToken canc
         var busy = volumes.FindAll(volume => !volume.IsQuiet);
         _round.Clear();
         volumes.ForEach(volume => _round[volume] = new(volume.Name, [], false, false, TimeSpan.Zero, volume.Failure));
+        volumes.ForEach(volume => volume.IsFrozen = request.IsFrozen);
         var instant = TimeSpan.Zero;
         switch (request.Kind)
         {
@@ -60,12 +61,16 @@ internal sealed class Convergence(SpaceReservation space, CancellationToken canc
                 break;
         }
 
-        return new RoundEnded([.. _round.Values], instant);
+        return new RoundEnded(
+            [.. _round.Select(pair => pair.Value with { CannotConverge = pair.Key.CannotConverge })],
+            instant
+        );
     }
 
     public ChangesRead Read(ReadChanges request)
     {
-        var tree = _volumes[request.Volume].Root.Tree();
+        var volume = _volumes[request.Volume];
+        var tree = volume.Root.Tree();
         if (!_unread.TryGetValue(request.Volume, out var unread))
         {
             unread = _unread[request.Volume] = new(tree.Where(directory => directory.Files is not null));
@@ -79,7 +84,11 @@ internal sealed class Convergence(SpaceReservation space, CancellationToken canc
             entries += 1 + directory.Files!.Count + directory.Subdirectories.Count;
         }
 
-        return new ChangesRead(directories, tree.Sum(directory => (long)directory.RegularFiles));
+        return new ChangesRead(
+            directories,
+            tree.Sum(directory => (long)directory.RegularFiles),
+            directories.Count == 0 ? volume.Links.OfChangedFiles(volume.Root) : []
+        );
     }
 
     /// <inheritdoc cref="EndTracking"/>

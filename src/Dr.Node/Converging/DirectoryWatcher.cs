@@ -49,13 +49,15 @@ internal sealed class DirectoryWatcher : IDisposable
     private int _maxWatches;
     private bool _hasEnded;
 
+    private int MaxIdleWatches => _maxWatches / 4 * 3;
+
     /// <param name="isBusy">It may also take one of the last watches.</param>
     /// <returns>Whether the directory is watched now.</returns>
     public bool Add(TrackedDirectory root, TrackedDirectory directory, OpenDirectory opened, bool isBusy)
     {
         lock (_lock)
         {
-            if (!TryStart() || _watches.Count >= (isBusy ? _maxWatches : _maxWatches / 4 * 3))
+            if (!TryStart() || (!directory.IsWatched && _watches.Count >= (isBusy ? _maxWatches : MaxIdleWatches)))
             {
                 return false;
             }
@@ -63,8 +65,7 @@ internal sealed class DirectoryWatcher : IDisposable
             var watch = Libc.AddWatch(_queue!, opened.Path, (uint)All | ExceptUnlinked);
             if (watch < 0)
             {
-                // The node has no watch left, and its kubelet needs them more.
-                Dispose();
+                GiveBack();
                 return false;
             }
 
@@ -91,6 +92,15 @@ internal sealed class DirectoryWatcher : IDisposable
         }
     }
 
+    /// <summary>Like <see cref="Take"/>, but the next call returns them too.</summary>
+    public Dictionary<EntryName, FileEvents>? Peek(TrackedDirectory root)
+    {
+        lock (_lock)
+        {
+            return Receive() && _events.GetValueOrDefault(root) is { } events ? new(events) : null;
+        }
+    }
+
     public void Dispose()
     {
         lock (_lock)
@@ -98,6 +108,18 @@ internal sealed class DirectoryWatcher : IDisposable
             _hasEnded = true;
             _queue?.Dispose();
             _queue = null;
+        }
+    }
+
+    // The node has no watch left, and its kubelet needs some.
+    private void GiveBack()
+    {
+        _maxWatches = _watches.Count / 2;
+        foreach (var watch in _watches.Keys.Order().Skip(MaxIdleWatches).ToList())
+        {
+            _ = Libc.RemoveWatch(_queue!, watch);
+            _watches[watch].ForEach(user => user.Directory.IsWatched = false);
+            _watches.Remove(watch);
         }
     }
 

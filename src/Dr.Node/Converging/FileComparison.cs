@@ -21,7 +21,8 @@ internal sealed class FileComparison(TrackedVolume volume, MappedFiles mapped, A
             && mapped.Flush(parent, FileName.FromRaw(entry.Name), status)
         )
         {
-            entry.Directory.Files![entry.Name] = new(status.Stamp, status.Inode, status.IsRegularFile, null, null);
+            entry.Directory.Files![entry.Name] = TrackedFile.Of(status, null, null);
+            volume.Links.RecordUnchanged(status);
             return;
         }
 
@@ -34,21 +35,25 @@ internal sealed class FileComparison(TrackedVolume volume, MappedFiles mapped, A
         if (file?.Metadata is null || file.Stamp != status.Stamp)
         {
             var copy = known?.Content ?? (status.IsRegularFile ? new AsideFile(limits) : null);
-            file = new(
-                status.Stamp,
-                status.Inode,
-                status.IsRegularFile,
-                MetadataReader.Read(parent, entry.Name, status),
-                copy
-            );
+            file = TrackedFile.Of(status, MetadataReader.Read(parent, entry.Name, status), copy);
             entry.Directory.Files![entry.Name] = file;
             found.Add(entry);
         }
 
-        if (file.Content is not null)
+        if (file.Content is null)
         {
-            Read(entry, parent, file.Content, status);
+            return;
         }
+
+        if (!volume.IsFrozen && file.Content.MustRest(status))
+        {
+            found.Add(entry);
+            volume.Polled.Add(entry);
+            return;
+        }
+
+        volume.Budget.Record(file.Content, status.Size);
+        Read(entry, parent, file.Content, status);
     }
 
     /// <returns>False if the file must be read.</returns>

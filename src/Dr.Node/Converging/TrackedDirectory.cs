@@ -10,11 +10,16 @@ namespace Dr.Node.Converging;
 /// <param name="Content">Null unless it is a regular file that has changed.</param>
 internal sealed record TrackedFile(
     ulong Stamp,
+    ulong StampWithoutLinks,
     long Inode,
     bool IsRegular,
     EntryMetadata? Metadata,
     AsideFile? Content
-);
+)
+{
+    public static TrackedFile Of(in FileStatus status, EntryMetadata? metadata, AsideFile? content) =>
+        new(status.Stamp, status.StampWithoutLinks, status.Inode, status.IsRegularFile, metadata, content);
+}
 
 /// <param name="Name">Raw; empty for the directory itself.</param>
 internal readonly record struct EntryName(TrackedDirectory Directory, string Name)

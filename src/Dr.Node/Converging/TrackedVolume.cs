@@ -27,6 +27,22 @@ internal sealed class TrackedVolume
 
     public Baseline Baseline { get; } = new();
 
+    public HardLinks Links { get; } = new();
+
+    public ReadBudget Budget { get; private set; } = new();
+
+    /// <inheritdoc cref="RunRound.IsFrozen"/>
+    public bool IsFrozen { get; set; }
+
+    /// <summary>Whether an audit has found a change in a directory without a watch.</summary>
+    public bool HasUnwatchedChanges { get; set; }
+
+    /// <summary>Whether the last comparison has listed those directories, so that the audit need not.</summary>
+    public bool HasListedUnwatched { get; set; }
+
+    /// <inheritdoc cref="VolumeRound.CannotConverge"/>
+    public bool CannotConverge => Budget.IsSpent || Polled.Any(entry => entry.File?.Content?.NeverRests == true);
+
     /// <inheritdoc cref="TrackVolume.IsQuiet"/>
     public bool IsQuiet { get; set; }
 
@@ -48,6 +64,7 @@ internal sealed class TrackedVolume
     public void Ignore(IEnumerable<string> prefixes)
     {
         _ignored.AddRange(prefixes);
+        Budget = new();
         NeedsWalk = true;
     }
 

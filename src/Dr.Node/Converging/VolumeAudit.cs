@@ -20,16 +20,26 @@ internal sealed class VolumeAudit(
     private readonly Differences _found = new();
     private readonly List<EntryName> _different = [];
 
+    // Those that are being checked, and those above them.
+    private readonly HashSet<TrackedDirectory> _entered = [];
+    private bool _checksWatched;
+
     public Differences Run()
     {
         CheckGrowingFiles();
         CheckMappedFiles();
-        if (volume.Root.IsWatched && !_found.HasChanges)
+        if (!volume.Root.IsWatched)
         {
-            using var root = volume.Volume.Root.OpenBelow("");
-            Walk(volume.Root, root);
-            CheckEvents();
+            return _found;
         }
+
+        // These come first, because a change until they are listed spoils the moment.
+        if (!volume.HasListedUnwatched)
+        {
+            CheckDirectories(isWatched: false);
+        }
+
+        CheckDirectories(isWatched: true);
 
         return _found;
     }
@@ -73,11 +83,38 @@ internal sealed class VolumeAudit(
         }
     }
 
+    private void CheckDirectories(bool isWatched)
+    {
+        if (_found.HasChanges)
+        {
+            return;
+        }
+
+        _checksWatched = isWatched;
+        _entered.Clear();
+        foreach (var directory in volume.Root.Tree().Where(IsChecked))
+        {
+            var above = directory;
+            while (above is not null && _entered.Add(above))
+            {
+                above = above.Place?.Directory;
+            }
+        }
+
+        using var root = volume.Volume.Root.OpenBelow("");
+        Walk(volume.Root, root);
+        CheckEvents();
+        _different.Clear();
+    }
+
+    // Each comparison reads all entries of a silent directory.
+    private bool IsChecked(TrackedDirectory directory) =>
+        directory.IsWatched ? _checksWatched : !_checksWatched && !volume.Silent.Contains(directory.Itself);
+
     private void Walk(TrackedDirectory directory, OpenDirectory opened)
     {
-        if (!directory.IsWatched && volume.Silent.Contains(directory.Itself))
+        if (!IsChecked(directory))
         {
-            // Each comparison has read all its entries.
             WalkSubdirectories(directory, opened);
             return;
         }
@@ -101,7 +138,7 @@ internal sealed class VolumeAudit(
 
     private void WalkSubdirectories(TrackedDirectory directory, OpenDirectory opened)
     {
-        foreach (var inner in directory.Subdirectories.Values)
+        foreach (var inner in directory.Subdirectories.Values.Where(_entered.Contains))
         {
             using var child = inner.OpenIn(opened);
             if (child is not null)
@@ -111,7 +148,9 @@ internal sealed class VolumeAudit(
             }
 
             _different.Add(inner.Place!.Value);
-            _different.AddRange(inner.Tree().Where(moved => !moved.IsWatched).Select(moved => moved.Itself));
+            _different.AddRange(
+                inner.Tree().Where(moved => !moved.IsWatched && IsChecked(moved)).Select(moved => moved.Itself)
+            );
         }
     }
 
@@ -122,10 +161,10 @@ internal sealed class VolumeAudit(
             return entry.Directory.Subdirectories.ContainsKey(entry.Name);
         }
 
-        return entry.File is { Metadata: not null } file
-            ? file.Stamp == status.Stamp
-            : volume.Baseline.Contains(entry.KeyOf(status))
-                && mapped.Flush(parent, FileName.FromRaw(entry.Name), status);
+        var changed = entry.File is { Metadata: not null } file ? file : null;
+        var isSame = changed is null ? volume.Baseline.Contains(entry.KeyOf(status)) : changed.Stamp == status.Stamp;
+        return (isSame || (entry.Directory.IsWatched && volume.Links.TryAccept(entry, status)))
+            && (changed is not null || mapped.Flush(parent, FileName.FromRaw(entry.Name), status));
     }
 
     // A change with an event is later than the last comparison. For a change without one, the time is unknown.
@@ -138,8 +177,7 @@ internal sealed class VolumeAudit(
         }
 
         Thread.Sleep(s_eventDelay);
-        volume.NeedsWalk = true;
-        if (watcher.Take(volume.Root) is not { } events)
+        if (watcher.Peek(volume.Root) is not { } events)
         {
             _different.ForEach(_found.Add);
             return;
@@ -148,6 +186,7 @@ internal sealed class VolumeAudit(
         foreach (var entry in _different.Where(entry => !IsExplained(entry, events)))
         {
             volume.Silent.Add(entry.Directory.IsWatched ? entry : entry.Directory.Itself);
+            volume.HasUnwatchedChanges |= !entry.Directory.IsWatched;
             _found.Add(entry);
         }
     }

@@ -31,12 +31,22 @@ internal sealed class VolumeComparison(
             }
         }
 
+        // After the thaw, the application would change them before the audit has listed them.
+        volume.HasListedUnwatched = volume is { IsFrozen: true, HasUnwatchedChanges: true };
         if (events is null || volume.NeedsWalk || !volume.Root.IsWatched)
         {
             volume.NeedsWalk = false;
             using var root = volume.Volume.Root.OpenBelow("");
             Walk(volume.Root, root, isRecursive: true);
+            volume.Links.IsComplete = true;
             return _found;
+        }
+
+        if (volume.HasListedUnwatched)
+        {
+            entries.UnionWith(
+                volume.Root.Tree().Where(directory => !directory.IsWatched).Select(directory => directory.Itself)
+            );
         }
 
         foreach (var same in entries.GroupBy(entry => entry.Directory).OrderBy(same => same.Key.Prefix.Length))
@@ -75,7 +85,8 @@ internal sealed class VolumeComparison(
             return;
         }
 
-        if (directory is not { Files: not null, IsWatched: true })
+        var wasWatched = directory.IsWatched;
+        if (directory.Files is null || !wasWatched)
         {
             Walk(directory, opened, isRecursive: false);
         }
@@ -85,6 +96,11 @@ internal sealed class VolumeComparison(
         {
             Compare(entry, opened, isRecursive: true);
         }
+
+        if (!wasWatched)
+        {
+            directory.ForgetFilesIfUnchanged();
+        }
     }
 
     /// <param name="isRecursive">Otherwise only new directories are entered.</param>
@@ -92,7 +108,7 @@ internal sealed class VolumeComparison(
     {
         directory.Files ??= [];
         CompareItself(directory, opened);
-        var isBusy = !isRecursive || directory.Metadata is not null;
+        var isBusy = !isRecursive || directory.Metadata is not null || directory.Place is null;
         if (
             !volume.IsQuiet
             && FileSystemStatus.Of(opened.Handle).IsLocal
@@ -100,6 +116,7 @@ internal sealed class VolumeComparison(
         )
         {
             directory.IsWatched = true;
+            volume.Silent.Remove(directory.Itself);
             // It may have changed just before the watch began.
             CompareItself(directory, opened);
         }

@@ -85,6 +85,16 @@ internal readonly struct FileStatus
         }
     }
 
+    /// <summary>Like <see cref="Stamp"/>, but it stays the same if a hard link to the file is added or removed.</summary>
+    public ulong StampWithoutLinks
+    {
+        get
+        {
+            ReadOnlySpan<long> fields = [Mode, Size, Inode, User, Group, Modified.Seconds, Modified.Nanoseconds];
+            return XxHash3.HashToUInt64(MemoryMarshal.AsBytes(fields));
+        }
+    }
+
     /// <summary>The longest time in which two writes can get the same time. The kernel's clock for files advances at least every 10 ms.</summary>
     public TimeSpan Tick => TimeSpan.FromMilliseconds(Changed.Nanoseconds == 0 ? 1020 : 20);
 

@@ -123,6 +123,9 @@ internal static partial class Libc
     )]
     public static partial int AddWatch(SafeFileHandle queue, string path, uint events);
 
+    [LibraryImport("libc", EntryPoint = "inotify_rm_watch")]
+    public static partial int RemoveWatch(SafeFileHandle queue, int watch);
+
     [LibraryImport("libc", EntryPoint = "fnmatch")]
     public static partial int Match(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> name, int flags);
 

@@ -16,7 +16,11 @@ public sealed record AddBaseline(string Volume, byte[] Bytes) : NodeRequest<Done
 public sealed record IgnorePaths(string Volume, IReadOnlyList<string> Prefixes) : NodeRequest<Done>;
 
 /// <summary>Compares tracked volumes with what the session has of them, and sets aside what differs.</summary>
-public sealed record RunRound(RoundKind Kind, IReadOnlyList<string> Volumes) : NodeRequest<RoundEnded>;
+public sealed record RunRound(RoundKind Kind, IReadOnlyList<string> Volumes) : NodeRequest<RoundEnded>
+{
+    /// <summary>The application is frozen, so the round reads at once all that can have changed.</summary>
+    public bool IsFrozen { get; init; }
+}
 
 public enum RoundKind
 {
@@ -44,7 +48,11 @@ public sealed record VolumeRound(
     bool HasGrown,
     TimeSpan Elapsed,
     Failure? Failure
-);
+)
+{
+    /// <summary>Its large files never rest, or were read too often. Further rounds are useful only with a pause.</summary>
+    public bool CannotConverge { get; init; }
+}
 
 /// <summary>Closes all tracked volumes. What was set aside remains.</summary>
 public sealed record EndTracking : NodeRequest<Done>;
@@ -53,7 +61,12 @@ public sealed record EndTracking : NodeRequest<Done>;
 public sealed record ReadChanges(string Volume) : NodeRequest<ChangesRead>;
 
 /// <param name="Files">The number of regular files in the volume, without the ignored ones.</param>
-public sealed record ChangesRead(IReadOnlyList<ChangedDirectory> Directories, long Files) : NodeMessage;
+/// <param name="Linked">In the last reply, by raw path: the inodes of files that are unchanged, apart from a new hard link.</param>
+public sealed record ChangesRead(
+    IReadOnlyList<ChangedDirectory> Directories,
+    long Files,
+    IReadOnlyDictionary<string, long> Linked
+) : NodeMessage;
 
 /// <summary>A directory that differs from the baseline, or has files that do. Its path and names are raw.</summary>
 /// <param name="Metadata">Null if that is as in the baseline.</param>

@@ -122,7 +122,12 @@ internal sealed class MomentAttempt(
     private async Task<DateTimeOffset?> FindUnpausedAsync(List<MomentVolume> volumes)
     {
         var moment = await search.FindAsync(volumes, servers, s_short);
-        if (moment is not null || HasAlternative(Busiest(volumes)) || Stopwatch.GetElapsedTime(_started) > s_total)
+        if (
+            moment is not null
+            || Busiest(volumes).CannotConverge
+            || HasAlternative(Busiest(volumes))
+            || Stopwatch.GetElapsedTime(_started) > s_total
+        )
         {
             return moment;
         }
@@ -142,8 +147,9 @@ internal sealed class MomentAttempt(
     {
         var most = volumes.Max(volume => volume.SpoiledRounds);
         return volumes
-            .Where(volume => volume.SpoiledRounds >= most * 0.75)
-            .OrderByDescending(HasAlternative)
+            .Where(volume => volume.CannotConverge || volume.SpoiledRounds >= most * 0.75)
+            .OrderByDescending(volume => volume.CannotConverge)
+            .ThenByDescending(HasAlternative)
             .ThenByDescending(volume => volume.Elapsed)
             .First();
     }
@@ -212,7 +218,7 @@ internal sealed class MomentAttempt(
             return result with { IsConverged = true, IsPaused = _pause.Volumes.Contains(volume) };
         }
 
-        var isConverged = await search.FindAsync([volume], [], TimeSpan.Zero) is not null;
+        var isConverged = !volume.CannotConverge && await search.FindAsync([volume], [], TimeSpan.Zero) is not null;
         return result with
         {
             IsConverged = isConverged,

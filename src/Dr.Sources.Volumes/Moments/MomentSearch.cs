@@ -22,6 +22,7 @@ internal sealed class MomentSearch(TimeProvider clock, CancellationToken cancell
     private readonly ConcurrentDictionary<string, NodeTracker> _nodes = new();
     private readonly ConcurrentDictionary<IServerCopy, DateTimeOffset> _marks = new();
     private readonly ConcurrentDictionary<IServerCopy, DrException> _failures = new();
+    private bool _isFrozen;
 
     public ServerMarks Marks => new(_marks, _failures);
 
@@ -31,7 +32,7 @@ internal sealed class MomentSearch(TimeProvider clock, CancellationToken cancell
     public NodeTracker NodeOf(MomentVolume volume) =>
         _nodes.GetOrAdd(volume.Node.Host.Name, _ => new(volume.Node, cancellationToken));
 
-    /// <returns>Null if the time is over, or a volume has failed.</returns>
+    /// <returns>Null if the time is over, or a volume has failed or cannot converge.</returns>
     public Task<DateTimeOffset?> FindAsync(
         List<MomentVolume> volumes,
         IReadOnlyList<IServerCopy> servers,
@@ -65,11 +66,22 @@ internal sealed class MomentSearch(TimeProvider clock, CancellationToken cancell
 
     /// <summary>For frozen pods, which must not wait for <see cref="ConfirmAsync"/>.</summary>
     /// <inheritdoc cref="FindAsync"/>
-    public Task<DateTimeOffset?> FindUnconfirmedAsync(
+    public async Task<DateTimeOffset?> FindUnconfirmedAsync(
         List<MomentVolume> volumes,
         IReadOnlyList<IServerCopy> servers,
         TimeSpan limit
-    ) => RepeatAsync(volumes, limit, _ => TryAsync(volumes, servers, allowsGrowth: true));
+    )
+    {
+        _isFrozen = true;
+        try
+        {
+            return await RepeatAsync(volumes, limit, _ => TryAsync(volumes, servers, allowsGrowth: true));
+        }
+        finally
+        {
+            _isFrozen = false;
+        }
+    }
 
     /// <summary>Sets aside what has changed so far, so that the next round is short.</summary>
     public Task CatchUpAsync(List<MomentVolume> volumes) => RunAsync(RoundKind.Check, volumes);
@@ -108,6 +120,11 @@ internal sealed class MomentSearch(TimeProvider clock, CancellationToken cancell
             if (await attemptAsync(attempt > 1 && Stopwatch.GetElapsedTime(started) > s_exact) is { } moment)
             {
                 return moment;
+            }
+
+            if (!_isFrozen && volumes.Exists(volume => volume.CannotConverge))
+            {
+                break;
             }
         }
 
@@ -153,7 +170,7 @@ internal sealed class MomentSearch(TimeProvider clock, CancellationToken cancell
     private async Task<RoundEnded[]?> RunAsync(RoundKind kind, List<MomentVolume> volumes)
     {
         var byNode = volumes.Where(volume => kind == RoundKind.Confirm || !volume.IsQuiet).GroupBy(NodeOf);
-        var rounds = await Task.WhenAll(byNode.Select(same => same.Key.RunAsync(kind, [.. same])));
+        var rounds = await Task.WhenAll(byNode.Select(same => same.Key.RunAsync(kind, [.. same], _isFrozen)));
         return volumes.Exists(volume => volume.Failure is not null) || Any(rounds, round => round.Changed.Count > 0)
             ? null
             : rounds;

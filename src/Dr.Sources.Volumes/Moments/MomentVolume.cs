@@ -27,6 +27,9 @@ internal sealed class MomentVolume(string name, SessionHost node, bool wasQuiet)
     /// <summary>The rounds of the last search that its changes have spoiled.</summary>
     public int SpoiledRounds { get; private set; }
 
+    /// <inheritdoc cref="VolumeRound.CannotConverge"/>
+    public bool CannotConverge { get; private set; }
+
     /// <summary>The time that it has cost in the last search.</summary>
     public TimeSpan Elapsed { get; private set; }
 
@@ -45,6 +48,7 @@ internal sealed class MomentVolume(string name, SessionHost node, bool wasQuiet)
     {
         WasChanged |= round.WasChanged;
         Elapsed += round.Elapsed;
+        CannotConverge = round is { CannotConverge: true, Changed.Count: > 0 };
         SpoiledRounds += round.Changed.Count > 0 ? 1 : 0;
         foreach (var path in round.Changed.Where(path => _changes.Count < MaxPaths || _changes.ContainsKey(path)))
         {

@@ -37,10 +37,10 @@ internal sealed class NodeTracker(SessionHost node, CancellationToken cancellati
     public Task IgnoreAsync(MomentVolume volume, IEnumerable<string> prefixes) =>
         TryAsync([volume], () => RequestAsync(new IgnorePaths(volume.Name, [.. prefixes.Select(TreeName.KeyOf)])));
 
-    public async Task<RoundEnded> RunAsync(RoundKind kind, List<MomentVolume> volumes)
+    public async Task<RoundEnded> RunAsync(RoundKind kind, List<MomentVolume> volumes, bool isFrozen)
     {
         var ended = new RoundEnded([], TimeSpan.Zero);
-        var request = new RunRound(kind, volumes.ConvertAll(volume => volume.Name));
+        var request = new RunRound(kind, volumes.ConvertAll(volume => volume.Name)) { IsFrozen = isFrozen };
         await TryAsync(volumes, async () => ended = await RequestAsync(request));
         foreach (var round in ended.Volumes)
         {
@@ -68,7 +68,7 @@ internal sealed class NodeTracker(SessionHost node, CancellationToken cancellati
                         await patch.ApplyAsync(directory, file => StoreAsync(file, patch.Editor), cancellationToken);
                     }
                 } while (page.Directories.Count > 0);
-                await patch.CompleteAsync(page.Files, cancellationToken);
+                await patch.CompleteAsync(page, cancellationToken);
             }
         );
 

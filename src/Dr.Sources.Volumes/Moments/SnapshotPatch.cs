@@ -65,9 +65,15 @@ internal sealed class SnapshotPatch(SnapshotEditor editor, FileScan scan, IEnume
         _changed.Add(changed.Path);
     }
 
-    /// <param name="files">See <see cref="ChangesRead"/>.</param>
-    public async Task CompleteAsync(long files, CancellationToken cancellationToken)
+    /// <param name="last">The reply without directories.</param>
+    public async Task CompleteAsync(ChangesRead last, CancellationToken cancellationToken)
     {
+        foreach (var (path, inode) in last.Linked)
+        {
+            await MarkLinkedAsync(path, inode, cancellationToken);
+        }
+
+        var files = last.Files;
         var parents = _ignored.Select(prefix => FileSamples.DirectoryOf(prefix.TrimEnd('/'))).Distinct();
         foreach (var path in parents.Where(path => !FileScan.HasPrefix(path, _ignored)))
         {
@@ -84,6 +90,18 @@ internal sealed class SnapshotPatch(SnapshotEditor editor, FileScan scan, IEnume
         }
 
         Scan = await UpdateScanAsync(cancellationToken);
+    }
+
+    // restic restores two names as one file only if each of them counts several links.
+    private async Task MarkLinkedAsync(string path, long inode, CancellationToken cancellationToken)
+    {
+        var key = Path.GetFileName(path);
+        var directory = await FindAsync(FileSamples.DirectoryOf(path), cancellationToken);
+        if (directory?.NodeOf(key) is { } node && (ulong?)node["inode"] == (ulong)inode && !((int?)node["links"] > 1))
+        {
+            node["links"] = 2;
+            await directory.PutAsync(key, node, cancellationToken);
+        }
     }
 
     private async Task<FileScan> UpdateScanAsync(CancellationToken cancellationToken)

@@ -12,6 +12,13 @@ public sealed class RandomWriteTests(SharedApiServer servers)
     private const string CoarseDisk =
         "truncate -s 200M disk.img; mkfs.ext4 -q -I 128 disk.img; mkdir disk; mount -o loop disk.img disk";
 
+    // Only hard links have the same random content.
+    private const string UnlinkedTwins =
+        """find -name 'f*' -size +16c -type f -printf '%i ' -exec md5sum {} ';' | cut -d' ' -f1,2 | sort -u | cut -d' ' -f2 | sort | uniq -d""";
+
+    private const string MoreThanWatches =
+        $"seq -f a/{RandomWriter.Idle}/%g $(awk '{{print int($1 < 400000 ? $1 / 5 : 80000)}}' /proc/sys/fs/inotify/max_user_watches) | xargs mkdir";
+
     [Fact]
     public Task Each_backup_is_a_state_that_the_writer_passed_through() => RunAsync(seed: 1, backups: 2, "true");
 
@@ -21,6 +28,7 @@ public sealed class RandomWriteTests(SharedApiServer servers)
     [InlineData(3, $"{CoarseDisk}; mkdir disk/{{a,b}}; mount --bind disk/a a; mount --bind disk/b b")]
     [InlineData(4, $"{CoarseDisk}; mkdir disk/b; rm b/random; bindfs disk/b b")]
     [InlineData(5, "mount -t tmpfs tmpfs a")]
+    [InlineData(6, $"mount -t tmpfs tmpfs a; mkdir a/{RandomWriter.Idle}; {MoreThanWatches}")]
     public Task That_holds_on_each_kind_of_file_system(int seed, string setUp) => RunAsync(seed, backups: 6, setUp);
 
     private static async Task AssertExistedAsync(
@@ -37,7 +45,9 @@ public sealed class RandomWriteTests(SharedApiServer servers)
         foreach (var (volume, snapshot) in snapshots.Index())
         {
             Assert.Equal("converged", $"{snapshot!["consistency"]}");
-            var digest = RandomWriter.DigestOf(lab.PathOf(await StockRestic.RestoreAsync(lab, point, volume: volume)));
+            var restored = await StockRestic.RestoreAsync(lab, point, volume: volume);
+            var digest = RandomWriter.DigestOf(lab.PathOf(restored));
+            Assert.Equal("", await lab.ShellAsync($"cd {restored}; {UnlinkedTwins}"));
             matches.Add([.. Enumerable.Range(0, states.Count).Where(index => states[index].Digests[volume] == digest)]);
             Assert.True(matches[^1].Length > 0, $"{snapshot["name"]} in {point} never had that state");
             Assert.True(matches[^1].Max() >= atMoment, $"{snapshot["name"]} in {point} is older than its moment");

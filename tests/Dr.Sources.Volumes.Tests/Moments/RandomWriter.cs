@@ -1,4 +1,5 @@
 using System.IO.MemoryMappedFiles;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
 
@@ -7,6 +8,9 @@ namespace Dr.Sources.Volumes.Tests.Moments;
 /// <summary>Changes the files of some volumes at random, and records their states after each system call.</summary>
 internal sealed class RandomWriter : IAsyncDisposable
 {
+    /// <summary>A directory that is not recorded. It comes first in a listing.</summary>
+    public const string Idle = "0";
+
     private const string IsDirectory = "directory";
 
     private readonly string[] _volumes;
@@ -21,6 +25,7 @@ internal sealed class RandomWriter : IAsyncDisposable
         _volumes = volumes;
         _random = new Random(seed);
         File.WriteAllBytes(Mapped, new byte[4096]);
+        File.WriteAllBytes(Large, Bytes(4 << 20));
         foreach (var volume in volumes)
         {
             File.WriteAllBytes($"{volume}/log", Bytes(300_000));
@@ -34,6 +39,8 @@ internal sealed class RandomWriter : IAsyncDisposable
     public List<WriterState> States { get; } = [];
 
     private string Mapped => $"{_volumes[0]}/mapped";
+
+    private string Large => $"{_volumes[^1]}/large";
 
     public static string DigestOf(string volume) => DigestOf(volume, Tree(volume).ToDictionary(path => path, Describe));
 
@@ -60,8 +67,22 @@ internal sealed class RandomWriter : IAsyncDisposable
 
     private static string[] Tree(string path) =>
         Directory.Exists(path)
-            ? [path, .. Directory.GetFileSystemEntries(path, "*", SearchOption.AllDirectories)]
+            ?
+            [
+                path,
+                .. Directory
+                    .GetFileSystemEntries(path)
+                    .Where(entry => Path.GetFileName(entry) != Idle)
+                    .SelectMany(Tree),
+            ]
             : [path];
+
+    [DllImport("libc", EntryPoint = "link", BestFitMapping = false)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+    private static extern int Link(
+        [MarshalAs(UnmanagedType.LPUTF8Str)] string from,
+        [MarshalAs(UnmanagedType.LPUTF8Str)] string to
+    );
 
     private void Run()
     {
@@ -93,7 +114,7 @@ internal sealed class RandomWriter : IAsyncDisposable
             .ToArray();
         var files = _entries.Keys.Where(path => IsWithin(path, volume) && Path.GetFileName(path)[0] == 'f').ToArray();
         var newFile = $"{Any(directories)}/f{++_names}";
-        switch (files.Length < 10 ? 0 : _random.Next(files.Length > 40 ? 2 : 0, 12))
+        switch (files.Length < 10 ? 0 : _random.Next(files.Length > 40 ? 2 : 0, 14))
         {
             case 0 or 1:
                 Write(newFile, FileMode.CreateNew, _ => 0);
@@ -121,6 +142,13 @@ internal sealed class RandomWriter : IAsyncDisposable
             case 9:
                 view.Write(_random.Next(4096), (byte)_names);
                 Record(Mapped);
+                break;
+            case 10:
+                Assert.Equal(0, Link(Any(files), newFile));
+                Record(newFile);
+                break;
+            case 11:
+                Write(Large, FileMode.Open, _random.NextInt64, maxBytes: 100);
                 break;
             default:
                 ChangeDirectories(directories);
@@ -171,17 +199,20 @@ internal sealed class RandomWriter : IAsyncDisposable
 
     private void Write(string path, FileMode mode, Func<long, long> positionIn, int maxBytes = 0)
     {
+        // Its other names have the same content.
+        var content = _entries.GetValueOrDefault(path);
+        string[] names = [path, .. _entries.Where(entry => entry.Value == content).Select(entry => entry.Key)];
         using var file = File.OpenHandle(path, mode, FileAccess.Write, FileShare.ReadWrite);
         if (mode != FileMode.Open)
         {
-            Record(path);
+            Record(names);
         }
 
         var length = RandomAccess.GetLength(file);
         var position = positionIn(length);
         var most = maxBytes > 0 ? maxBytes : Any([100, 100, 5_000, 5_000, 300_000]);
         RandomAccess.Write(file, Bytes(_random.Next(1, most)), position);
-        Record(path);
+        Record(names);
         States[^1] = States[^1] with { IsAppend = position == length };
     }
 
