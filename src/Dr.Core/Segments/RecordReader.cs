@@ -11,8 +11,6 @@ namespace Dr.Segments;
 /// <param name="scratch">Creates an empty temporary stream.</param>
 public sealed class RecordReader(SegmentReader segments, IReadOnlyList<Identity> identities, Func<Stream> scratch)
 {
-    // A segment up to this size takes one request, and a larger one two.
-    private const int SingleRequestBytes = 256 << 10;
     private const int ReadAheadBytes = 64 << 20;
 
     /// <summary>The records of segments whose headers are verified.</summary>
@@ -29,60 +27,69 @@ public sealed class RecordReader(SegmentReader segments, IReadOnlyList<Identity>
             )
             .SelectMany(segment => segment.ReadOnce());
 
-    /// <summary>The plain data of segments whose headers are verified. Each stream is valid until the next is requested.</summary>
-    /// <exception cref="IntegrityException">The data of a segment is damaged.</exception>
-    public async IAsyncEnumerable<(SegmentHeader Header, Stream Plain)> OpenAllAsync(
-        IReadOnlyList<SegmentHeader> headers,
+    /// <summary>The plain data of a segment whose header is verified, and that has data.</summary>
+    /// <exception cref="IntegrityException">Its data is damaged.</exception>
+    public async Task<Stream> OpenAsync(SegmentHeader header, CancellationToken cancellationToken) =>
+        (await OpenAsync(header, null, cancellationToken)).Plain;
+
+    /// <summary>
+    /// The plain data of all segments from one to another, with one request for each. Verifies the chain between them on the way. Each
+    /// stream is valid until the next is requested.
+    /// </summary>
+    /// <param name="size">About that of their plain data.</param>
+    /// <exception cref="IntegrityException">A segment is missing or damaged, or does not follow its predecessor.</exception>
+    public async IAsyncEnumerable<(SegmentHeader Header, Stream Plain)> OpenChainAsync(
+        long first,
+        SegmentHeader last,
+        long size,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        var average = headers.Sum(header => header.PlainSize) / Math.Max(1, headers.Count);
+        var chain = new SegmentChain(last.Source, last.Chain, [last.Number]);
+        var average = size / (last.Number - first + 1);
         var opened = ReadAhead.InOrderAsync(
-            headers,
-            header => Task.Run(() => OpenAsync(header, null, cancellationToken), cancellationToken),
-            (int)Math.Clamp(ReadAheadBytes / (average + 1), 2, SegmentReader.AtOnce / 2)
+            Enumerable.Sequence(first, last.Number, 1),
+            number => Task.Run(() => FetchAsync(number), cancellationToken),
+            (int)Math.Clamp(ReadAheadBytes / (average + 1), 2, 2 * SegmentReader.AtOnce)
         );
+        var previous = (SegmentHeader?)null;
         await foreach (var segment in opened)
         {
             using (segment)
             {
+                previous = previous is null ? segment.Header : segments.Following(previous, segment.Header);
                 yield return (segment.Header, segment.Plain);
             }
         }
+
+        async Task<OpenSegment> FetchAsync(long number)
+        {
+            await using var stored = scratch();
+            var header = await segments.FetchAsync(chain, number, stored, cancellationToken);
+            return number == last.Number && last.OwnDigest != header.OwnDigest
+                    ? throw SignedHeader.Damaged(segments.KeyOf(header), "was replaced while it was being read")
+                : header.StoredDigest is null ? new OpenSegment(header, Stream.Null)
+                : await OpenAsync(header, stored, cancellationToken);
+        }
     }
 
-    /// <summary>The records of all segments from one to another. Verifies the chain between them on the way.</summary>
+    /// <summary>The records of <see cref="OpenChainAsync"/>.</summary>
     /// <param name="verified">Called for each header, before its records are returned.</param>
-    /// <exception cref="IntegrityException">A segment is missing or damaged, or does not follow its predecessor.</exception>
+    /// <inheritdoc cref="OpenChainAsync" path="/exception"/>
     public async IAsyncEnumerable<ChangeRecord> ReadChainAsync(
-        SegmentHeader first,
+        long first,
         SegmentHeader last,
         Action<SegmentHeader> verified,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        var chain = new SegmentChain(first.Source, first.Chain, [first.Number]);
-        var previous = (SegmentHeader?)null;
-        var numbers = Enumerable.Sequence(first.Number, last.Number, 1);
-        await foreach (var segment in ReadAhead.InOrderAsync(numbers, ReadSegmentAsync, 2 * SegmentReader.AtOnce))
+        await foreach (var (header, plain) in OpenChainAsync(first, last, size: 0, cancellationToken))
         {
-            using (segment)
+            verified(header);
+            foreach (var record in ChangeRecord.ReadAll(plain))
             {
-                verified(previous = previous is null ? segment.Header : segments.Following(previous, segment.Header));
-                foreach (var record in segment.ReadOnce())
-                {
-                    yield return record;
-                }
+                yield return record;
             }
-        }
-
-        async Task<OpenSegment> ReadSegmentAsync(long number)
-        {
-            var (header, stored) = await segments.ReadStartAsync(chain, number, SingleRequestBytes, cancellationToken);
-            return new[] { first, last }.Any(end => end.Number == number && end.OwnDigest != header.OwnDigest)
-                    ? throw SignedHeader.Damaged(segments.KeyOf(header), "was replaced while it was being read")
-                : header.StoredDigest is null ? new OpenSegment(header, Stream.Null)
-                : await OpenAsync(header, stored, cancellationToken);
         }
     }
 

@@ -94,7 +94,7 @@ public sealed class ReplayPlanner(
             var records =
                 path.Unread == 0
                     ? _records.ReadAsync(needed.Where(header => header.Number >= first.Number), cancellationToken)
-                    : _records.ReadChainAsync(first, path.Headers[^1], Verified, cancellationToken);
+                    : _records.ReadChainAsync(first.Number, path.Headers[^1], Verified, cancellationToken);
             return records.Where(record => record.After >= start && record.After < end);
         }
 

@@ -35,40 +35,43 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
     ) => new RecentListing(this, since).ListAsync(source, cancellationToken);
 
     /// <exception cref="IntegrityException">The segment is missing, changed, or belongs elsewhere.</exception>
-    public async Task<SegmentHeader> ReadAsync(SegmentChain chain, long number, CancellationToken cancellationToken) =>
-        (
-            await ReadStartAsync(
-                chain,
-                number,
-                chain.Source == StreamIndex.Source ? MaxIndexBytes : MaxHeaderBytes,
-                cancellationToken
-            )
-        ).Header;
+    public async Task<SegmentHeader> ReadAsync(SegmentChain chain, long number, CancellationToken cancellationToken)
+    {
+        var maxBytes = chain.Source == StreamIndex.Source ? MaxIndexBytes : MaxHeaderBytes;
+        var start = new MemoryStream();
+        await using var stored = await OpenAsync(
+            layout.Segment(chain.Source, chain.Id, number),
+            0,
+            maxBytes,
+            cancellationToken
+        );
+        await stored.CopyToAsync(start, MaxHeaderBytes, cancellationToken);
+        return Parse(chain, number, start.GetBuffer().AsSpan(0, (int)start.Length));
+    }
 
-    /// <summary>Reads the header and what follows it with one request.</summary>
-    /// <returns>The header, and the sealed data if the object is shorter than <paramref name="maxBytes"/>.</returns>
+    /// <summary>Reads a whole segment with one request.</summary>
+    /// <param name="copy">Empty. It is left at the start of the sealed data.</param>
     /// <inheritdoc cref="ReadAsync" path="/exception"/>
-    internal async Task<(SegmentHeader Header, Stream? Sealed)> ReadStartAsync(
+    internal async Task<SegmentHeader> FetchAsync(
         SegmentChain chain,
         long number,
-        int maxBytes,
+        Stream copy,
         CancellationToken cancellationToken
     )
     {
-        var key = layout.Segment(chain.Source, chain.Id, number);
-        var start = new MemoryStream();
-        await using var stored = await OpenAsync(key, 0, maxBytes, cancellationToken);
-        await stored.CopyToAsync(start, MaxHeaderBytes, cancellationToken);
-        var header = SignedHeader.Parse(start.GetBuffer().AsSpan(0, (int)start.Length), key, trusted);
-        start.Position = header.DataOffset;
-        return
-            (header.Cluster, header.Source, header.Chain, header.Number)
-            == (layout.Cluster, chain.Source, chain.Id, number)
-            ? (header, start.Length < maxBytes ? start : null)
-            : throw SignedHeader.Damaged(
-                key,
-                $"holds segment {header.Number} of chain {header.Chain} of {header.Cluster}/{header.Source}"
-            );
+        await using var stored = await OpenAsync(
+            layout.Segment(chain.Source, chain.Id, number),
+            0,
+            null,
+            cancellationToken
+        );
+        await stored.CopyToAsync(copy, MaxHeaderBytes, cancellationToken);
+        var start = new byte[Math.Min(copy.Length, MaxHeaderBytes)];
+        copy.Position = 0;
+        await copy.ReadExactlyAsync(start, cancellationToken);
+        var header = Parse(chain, number, start);
+        copy.Position = header.DataOffset;
+        return header;
     }
 
     /// <summary>Verifies the header and the sealed data of a segment. Needs no identity.</summary>
@@ -210,5 +213,19 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
         {
             throw SignedHeader.Damaged(key, "is missing");
         }
+    }
+
+    private SegmentHeader Parse(SegmentChain chain, long number, ReadOnlySpan<byte> start)
+    {
+        var key = layout.Segment(chain.Source, chain.Id, number);
+        var header = SignedHeader.Parse(start, key, trusted);
+        return
+            (header.Cluster, header.Source, header.Chain, header.Number)
+            == (layout.Cluster, chain.Source, chain.Id, number)
+            ? header
+            : throw SignedHeader.Damaged(
+                key,
+                $"holds segment {header.Number} of chain {header.Chain} of {header.Cluster}/{header.Source}"
+            );
     }
 }

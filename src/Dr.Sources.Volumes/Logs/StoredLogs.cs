@@ -114,41 +114,32 @@ internal sealed class StoredLogs(SegmentReader segments, IReadOnlyList<Identity>
     /// <returns>Null if the segment has no data.</returns>
     public async Task<LogNotes?> ReadNotesAsync(SegmentHeader header, CancellationToken cancellationToken)
     {
-        await foreach (
-            var (_, plain) in _data.OpenAllAsync(header.StoredDigest is null ? [] : [header], cancellationToken)
-        )
+        if (header.StoredDigest is null)
         {
-            plain.Position = header.To.Offset - header.From.Offset;
-            return await JsonSerializer.DeserializeAsync<LogNotes>(plain, DrJson.Line, cancellationToken);
+            return null;
         }
 
-        return null;
+        await using var plain = await _data.OpenAsync(header, cancellationToken);
+        plain.Position = header.To.Offset - header.From.Offset;
+        return await JsonSerializer.DeserializeAsync<LogNotes>(plain, DrJson.Line, cancellationToken);
     }
 
     /// <summary>Writes the bytes of a replay in order, without those that a failover has abandoned. Each segment is verified first.</summary>
     public async Task WriteAsync(LogReplay replay, Stream output, CancellationToken cancellationToken)
     {
         var (stream, id, first, last, digest) = replay.Segments;
-        var chain = new SegmentChain(stream, id, [last]);
-        var headers = await segments
-            .ReadOnAsync(chain, await segments.ReadAsync(chain, first, cancellationToken), cancellationToken)
-            .ToListAsync(cancellationToken);
-        if (headers[^1].OwnDigest != digest)
+        var newest = await segments.ReadAsync(new(stream, id, [last]), last, cancellationToken);
+        if (newest.OwnDigest != digest)
         {
             throw new IntegrityException(
-                $"the log of {headers[^1].Subject} was replaced after the plan was made",
+                $"the log of {newest.Subject} was replaced after the plan was made",
                 "start a new run"
             );
         }
 
         var position = replay.From.Offset;
         var buffer = new byte[BufferSize];
-        await foreach (
-            var (header, plain) in _data.OpenAllAsync(
-                headers.FindAll(header => header.To.Offset > header.From.Offset),
-                cancellationToken
-            )
-        )
+        await foreach (var (header, plain) in _data.OpenChainAsync(first, newest, replay.Bytes, cancellationToken))
         {
             var timeline = LogFacts.Of(header).Timeline;
             var end = Math.Min(

@@ -137,13 +137,16 @@ public sealed class LongChainTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_segment_that_one_request_does_not_cover_is_read_whole()
+    public async Task A_large_segment_is_read_whole_with_one_request()
     {
         await _writer.AppendAsync(1, size: 300_000);
+        var preview = await PlanAsync(new(), isPreview: true);
+        _store.TakeCount();
 
-        var last = await (await PlanAsync(new(), isPreview: true)).ReadAsync(Cancellation).LastAsync(Cancellation);
+        var last = await preview.ReadAsync(Cancellation).LastAsync(Cancellation);
 
         Assert.Equal(StoreExtensions.SomeBytes(300_000), last.Body.ToArray());
+        Assert.Equal(Count + 1, _store.TakeCount());
     }
 
     public ValueTask DisposeAsync()
