@@ -54,6 +54,9 @@ internal sealed class TrackedDirectory(EntryName? place, long inode)
 
     public bool IsWatched { get; set; }
 
+    /// <summary>Whether a listing or an event has shown an entry that is left out.</summary>
+    public bool HasSkippedEntries { get; set; }
+
     public bool IsGone { get; private set; }
 
     public Dictionary<string, TrackedDirectory> Subdirectories { get; } = [];

@@ -7,12 +7,12 @@ namespace Dr.Node.Converging;
 /// <summary>An open volume, and its state as the baseline and the changes that were set aside.</summary>
 internal sealed class TrackedVolume
 {
-    private readonly FileName[] _skipped;
+    private readonly SkippedEntries _skipped;
     private readonly List<string> _ignored = [];
 
     public TrackedVolume(TrackVolume request)
     {
-        _skipped = [.. request.Skipped.Select(pattern => new FileName(pattern))];
+        _skipped = new(request.Skipped);
         Name = request.Name;
         IsQuiet = request.IsQuiet;
         Volume = Volume.Open(request.Volume);
@@ -70,14 +70,20 @@ internal sealed class TrackedVolume
 
     public bool Includes(EntryName entry)
     {
+        if (entry.Name.Length > 0 && _skipped.Contains(FileName.FromRaw(entry.Name), FileName.FromRaw(entry.Path)))
+        {
+            entry.Directory.HasSkippedEntries = true;
+            return false;
+        }
+
         var path = $"{entry.Path}/";
-        return !FileName.FromRaw(entry.Name).MatchesAny(_skipped)
-            && !_ignored.Exists(prefix => path.StartsWith(prefix, StringComparison.Ordinal));
+        return !_ignored.Exists(prefix => path.StartsWith(prefix, StringComparison.Ordinal));
     }
 
     /// <summary>Whether the times of a directory may change because of an entry that is left out.</summary>
     public bool HasIgnoredEntries(TrackedDirectory directory) =>
-        _ignored.Exists(prefix => prefix[..(prefix.TrimEnd('/').LastIndexOf('/') + 1)] == directory.Prefix);
+        directory.HasSkippedEntries
+        || _ignored.Exists(prefix => prefix[..(prefix.TrimEnd('/').LastIndexOf('/') + 1)] == directory.Prefix);
 
     /// <returns>None if the directory was deleted.</returns>
     public List<EntryName> List(TrackedDirectory directory, OpenDirectory opened)

@@ -16,6 +16,7 @@ public sealed class FileListing
     private readonly FileSampler _sampler;
     private readonly ListingComparison? _comparison;
     private readonly XxHash128 _digest = new();
+    private readonly List<string> _skipped = [];
     private List<FileSample> _samples = [];
     private long _entries;
     private long _files;
@@ -47,7 +48,7 @@ public sealed class FileListing
 
     internal FilesListed Run(OpenDirectory root, CancellationToken cancellationToken)
     {
-        var walk = new FileWalk(root, _request.Skipped) { IsUncached = _comparison is not null };
+        var walk = new FileWalk(root, _request.Skipped) { IsUncached = _comparison is not null, Skipped = AddSkipped };
         foreach (var entry in walk.Run(cancellationToken))
         {
             Add(entry);
@@ -60,7 +61,7 @@ public sealed class FileListing
         Report();
 
         var digest = _isAllRead ? Convert.ToHexStringLower(_digest.GetCurrentHash()) : null;
-        return new FilesListed(_files, digest, _comparison?.Changed, walk.SkippedInRoot);
+        return new FilesListed(_files, digest, _comparison?.Changed, _skipped);
     }
 
     private void Add(WalkedEntry entry)
@@ -87,6 +88,14 @@ public sealed class FileListing
         {
             _samples.Add(sample);
             Baseline?.Samples.Add(key);
+        }
+    }
+
+    private void AddSkipped(string path)
+    {
+        if (_skipped.Count < FilesListed.MaxSkipped || path.StartsWith(".dr-", StringComparison.Ordinal))
+        {
+            _skipped.Add(path);
         }
     }
 

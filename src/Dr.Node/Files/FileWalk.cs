@@ -19,17 +19,17 @@ internal readonly record struct WalkedEntry(
 }
 
 /// <summary>Visits all entries below a directory, always in the same order.</summary>
-/// <param name="skipped">Patterns for the names of entries that are left out, with all that is below them.</param>
-internal sealed class FileWalk(OpenDirectory root, IEnumerable<string> skipped)
+/// <param name="skipped">See <see cref="Protocol.ListFiles.Skipped"/>.</param>
+internal sealed class FileWalk(OpenDirectory root, IReadOnlyList<string> skipped)
 {
     // PATH_MAX. restic cannot read a longer path either, and the limit bounds the depth.
     public const int MaxPathBytes = 4096;
 
-    private readonly FileName[] _skipped = [.. skipped.Select(pattern => new FileName(pattern))];
+    private readonly SkippedEntries _skipped = new(skipped);
     private readonly Stack<Level> _levels = new();
 
-    /// <summary>The names of the root's entries that were left out.</summary>
-    public List<string> SkippedInRoot { get; } = [];
+    /// <summary>Receives the path of each entry that is left out.</summary>
+    public Action<string>? Skipped { get; init; }
 
     /// <summary>Selects further entries by their path. The others are not touched, and neither is what is below them.</summary>
     public Predicate<string>? Includes { get; init; }
@@ -69,18 +69,13 @@ internal sealed class FileWalk(OpenDirectory root, IEnumerable<string> skipped)
     /// <returns>Null if the entry is skipped, or was deleted meanwhile.</returns>
     private WalkedEntry? Visit(Level level, FileName name)
     {
-        var isInRoot = level.Path.Length == 0;
-        if (name.MatchesAny(_skipped))
+        byte[] path = level.Path.Length == 0 ? [.. name.Bytes] : [.. level.Path, (byte)'/', .. name.Bytes];
+        if (_skipped.Contains(name, new FileName(path)))
         {
-            if (isInRoot)
-            {
-                SkippedInRoot.Add(name.ToString());
-            }
-
+            Skipped?.Invoke(Encoding.UTF8.GetString(path));
             return null;
         }
 
-        byte[] path = isInRoot ? [.. name.Bytes] : [.. level.Path, (byte)'/', .. name.Bytes];
         if (Includes?.Invoke(Encoding.UTF8.GetString(path)) == false)
         {
             return null;

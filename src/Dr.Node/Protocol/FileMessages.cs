@@ -18,7 +18,7 @@ public sealed record VolumeOpened(string Path, string Identity) : NodeMessage;
 public sealed record CloseVolume : NodeRequest<Done>;
 
 /// <summary>Lists the volume, and sends a <see cref="ListingProgress"/> from time to time. It follows no link.</summary>
-/// <param name="Skipped">Patterns of <c>fnmatch</c> for the names of entries that are left out, with all that is below them.</param>
+/// <param name="Skipped">Patterns of <c>fnmatch</c> for the entries that are left out, with all that is below them. One that begins with a slash matches a path, and any other a name.</param>
 public sealed record ListFiles(IReadOnlyList<string> Skipped, FileSearch Search) : NodeRequest<FilesListed>
 {
     /// <summary>Later listings are compared with this one.</summary>
@@ -57,13 +57,16 @@ public sealed record ListingProgress(long Bytes, IReadOnlyList<FileSample> Sampl
 /// <param name="Files">The number of regular files.</param>
 /// <param name="Digest">Of the names, sizes, times and inodes of all entries; null if some could not be read.</param>
 /// <param name="Changed">The entries that differ from the baseline or could not be read; null without a baseline, or if they are too many.</param>
-/// <param name="Skipped">The names of the skipped entries of the volume's root.</param>
+/// <param name="Skipped">The paths of the skipped entries. After <see cref="MaxSkipped"/>, only Dr's own in the root follow.</param>
 public sealed record FilesListed(
     long Files,
     string? Digest,
     IReadOnlyList<string>? Changed,
     IReadOnlyList<string> Skipped
-) : NodeMessage;
+) : NodeMessage
+{
+    public const int MaxSkipped = 10_000;
+}
 
 /// <param name="Paths">Relative to the volume.</param>
 public sealed record FindFiles(IReadOnlyList<string> Paths) : NodeRequest<FilesFound>;

@@ -197,7 +197,13 @@ internal sealed class ApplicationRow(ApplicationTimeline timeline, OverviewQuery
         var stored =
             from snapshot in backup.Snapshots
             let copy = snapshot.IsStale ? "its last backup has failed" : VolumeSnapshot.Describe(snapshot.Consistency)
-            select new StoredClaim(snapshot.Name, snapshot.Bytes, snapshot.Files, backup.MomentOf(snapshot), copy);
+            select new StoredClaim(
+                snapshot.Name,
+                snapshot.Bytes,
+                snapshot.Files,
+                backup.MomentOf(snapshot),
+                copy + snapshot.DescribeLeftOut()
+            );
         var missing =
             from finding in findings
             where finding.Code is Codes.Volumes.NotCaptured or Codes.Volumes.NotProtected or Codes.Volumes.Pending

@@ -184,19 +184,27 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
             );
         }
 
+        if (Wanted.LeftOut.FindingFor(name) is { } refusal)
+        {
+            yield return refusal;
+        }
+
         if (AfterFailure is not null)
         {
-            yield return FirstLineUnsealed(
-                new(
-                    Severity.Critical,
-                    Codes.Volumes.HookFailed,
-                    name,
-                    $"the command after the backup failed, so the application may still be paused\n{AfterFailure}",
-                    $"check the pod now, and correct {Wanted.Hook?.Key} in dr.yaml"
-                )
-            );
+            yield return HookFailure();
         }
     }
+
+    private Finding HookFailure() =>
+        FirstLineUnsealed(
+            new(
+                Severity.Critical,
+                Codes.Volumes.HookFailed,
+                Name,
+                $"the command after the backup failed, so the application may still be paused\n{AfterFailure}",
+                $"check the pod now, and correct {Wanted.Hook?.Key} in dr.yaml"
+            )
+        );
 
     private static Finding FirstLineUnsealed(Finding finding) =>
         finding with

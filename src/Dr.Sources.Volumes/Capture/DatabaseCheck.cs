@@ -148,7 +148,7 @@ internal sealed class DatabaseCheck(VolumeOptions options, VolumeSurvey survey, 
         {
             var wanted = volumes.First(wanted => wanted.Volume == volume);
             var running = servers.SelectMany(server => server.On(volume.Name, Consistency.Unknown)).ToList();
-            var databases = await SearchAsync(node, volume, directory, cancellationToken);
+            var databases = await SearchAsync(node, wanted, directory, cancellationToken);
             _found.AddRange(databases.Select(found => (wanted, found)));
             var byEngine = databases.Where(found => !running.Exists(found.BelongsTo)).GroupBy(found => found.Engine);
             foreach (var same in byEngine)
@@ -161,11 +161,12 @@ internal sealed class DatabaseCheck(VolumeOptions options, VolumeSurvey survey, 
     /// <summary>A volume that cannot be searched does not keep the others from it.</summary>
     private async Task<IReadOnlyList<FoundDatabase>> SearchAsync(
         NodeProgram node,
-        ClusterVolume volume,
+        WantedVolume wanted,
         string directory,
         CancellationToken cancellationToken
     )
     {
+        var volume = wanted.Volume;
         try
         {
             await using var session = node.Start(new SessionOptions());
@@ -173,6 +174,7 @@ internal sealed class DatabaseCheck(VolumeOptions options, VolumeSurvey survey, 
             var (scan, _) = await FileScan.RunAsync(
                 session,
                 options.Engines,
+                wanted.LeftOut.Skipped,
                 isBaseline: false,
                 _ => { },
                 cancellationToken

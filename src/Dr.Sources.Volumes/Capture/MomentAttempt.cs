@@ -83,7 +83,7 @@ internal sealed class MomentAttempt(
         foreach (var volume in volumes)
         {
             var pass = _results[volume];
-            await volumes.Key.TrackAsync(volume, pass.SameVolume!, pass.Baseline!);
+            await volumes.Key.TrackAsync(volume, pass.SameVolume!, pass.Wanted.LeftOut.Skipped, pass.Baseline!);
             await volumes.Key.IgnoreAsync(volume, pass.Covered);
         }
     }

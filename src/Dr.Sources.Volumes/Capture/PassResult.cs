@@ -23,6 +23,8 @@ internal sealed record PassResult
 
     public FileScan Scan { get; init; } = FileScan.None;
 
+    public LeftOutPaths LeftOut { get; init; } = LeftOutPaths.None;
+
     /// <inheritdoc cref="CopyResult.Baseline"/>
     public byte[]? Baseline { get; init; }
 

@@ -55,6 +55,11 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
             survey = await VolumeSurvey.ReadAsync(options, context, cancellationToken);
             list.Find(survey.Findings);
             list.Find(UnmatchedSelectors(survey));
+            list.Find([
+                .. survey
+                    .Wanted.Select(wanted => VeleroSettings.Check(survey.Cluster, wanted.Volume))
+                    .OfType<Finding>(),
+            ]);
             await CheckUnmountedAsync(survey, cancellationToken);
             return $"{survey.Wanted.Count} to copy, {survey.NotProtected} not protected, {survey.LeftOut.Count} left out";
         }
@@ -86,6 +91,7 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
         [
             .. options.Include,
             .. options.Exclude,
+            .. options.ExcludedPaths.Select(entry => entry.Selector),
             .. options.Acknowledged,
             .. options.MayBeEmpty,
             .. options.IgnoreDatabases,

@@ -61,7 +61,11 @@ internal sealed class VolumeCopy(SessionHost node, EngineCatalog engines, Cluste
         {
             snapshot = snapshot with { OldData = await FindOldDataAsync(wanted, mount?.Point, cancellationToken) };
         }
-        return new CopyResult(wanted, snapshot, snapshot is { IsIncomplete: false } ? null : pass.ProblemOf(wanted))
+        return new CopyResult(
+            snapshot is null ? wanted : wanted with { LeftOut = pass.LeftOut },
+            snapshot,
+            snapshot is { IsIncomplete: false } ? null : pass.ProblemOf(wanted)
+        )
         {
             Mount = mount,
             SameVolume = pass.Volume,
@@ -117,6 +121,16 @@ internal sealed class VolumeCopy(SessionHost node, EngineCatalog engines, Cluste
             After = HookOf(wanted.Hook?.After),
             IsBackground = isBackground,
             SharesMoment = wanted.SharesMoment,
+            LeftOut = wanted.LeftOut,
+            KnownDatabases =
+            [
+                .. (wanted.Earlier?.Databases ?? []).Select(known => new FoundDatabase(
+                    engines.Named(known.Engine),
+                    known.Path
+                )),
+            ],
+            Owned = wanted.Owned,
+            IgnoresDatabases = wanted.IgnoresDatabases,
             KnownDigest = maySkip ? wanted.Earlier!.ListingDigest : null,
         };
 
@@ -162,6 +176,7 @@ internal sealed class VolumeCopy(SessionHost node, EngineCatalog engines, Cluste
             Snapshot = id,
             Repository = Repository,
             ListingDigest = wanted.Excluded is [] ? pass.DigestFor(files) : null,
+            LeftOut = pass.LeftOut.Patterns is [] ? null : pass.LeftOut.Patterns,
             CapturedAt = startedAt,
             Files = files,
             Bytes = (long?)summary["total_bytes_processed"] ?? 0,

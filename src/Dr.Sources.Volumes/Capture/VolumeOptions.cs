@@ -48,6 +48,9 @@ internal sealed record VolumeOptions(VolumeTools Tools, EngineCatalog Engines) :
 
     public IReadOnlyList<VolumeSelector> Exclude { get; init; } = [];
 
+    /// <summary>All that match a volume apply.</summary>
+    public IReadOnlyList<PathExclusion> ExcludedPaths { get; init; } = [];
+
     /// <summary>Volumes of other types that the user knows to be unprotected.</summary>
     public IReadOnlyList<VolumeSelector> Acknowledged { get; init; } = [];
 
@@ -77,6 +80,9 @@ internal sealed record VolumeOptions(VolumeTools Tools, EngineCatalog Engines) :
 
     /// <summary>For a restore: the claims all of whose files are read, also those whose size and times have not changed.</summary>
     public IReadOnlyList<string> Reread { get; init; } = [];
+
+    /// <summary>For a restore: the snapshots that it is about to write. Null for any other backup.</summary>
+    public IReadOnlyList<VolumeSnapshot>? RestoredSnapshots { get; init; }
 
     public string Name => VolumesFacts.Source;
 
@@ -190,6 +196,7 @@ internal sealed record VolumeOptions(VolumeTools Tools, EngineCatalog Engines) :
             HelperImage = section.OptionalText("helperImage"),
             Include = section.List("include", VolumeSelector.Bind),
             Exclude = section.List("exclude", VolumeSelector.Bind),
+            ExcludedPaths = section.List("excludePaths", PathExclusion.Bind),
             Acknowledged = section.List("acknowledgeUnprotected", VolumeSelector.Bind),
             MayBeEmpty = section.List("mayBeEmpty", VolumeSelector.Bind),
             Hooks = section.List("hooks", VolumeHook.Bind),

@@ -4,6 +4,7 @@ using Dr.Infrastructure.Hosts;
 using Dr.Modules.Nodes;
 using Dr.Node.Protocol;
 using Dr.Sources.Volumes.Databases;
+using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Capture;
@@ -12,6 +13,7 @@ namespace Dr.Sources.Volumes.Capture;
 internal sealed class VolumePass(BackupSession session, EngineCatalog engines, PassRequest request, TimeProvider clock)
 {
     private bool _hasDeferredHook;
+    private LeftOutPaths _leftOut = request.LeftOut;
 
     /// <summary>After a pass that has ended early: whether the application may still wait for its second hook.</summary>
     public bool MayLackSecondHook => _hasDeferredHook && !Node.HasEndedCleanly;
@@ -53,12 +55,13 @@ internal sealed class VolumePass(BackupSession session, EngineCatalog engines, P
         // The snapshot of a mount has only the mount point's own name, which is the same for every pod, so restic recognizes unchanged
         // files. Unlike `.`, that name includes the owner and the mode of the volume's root.
         var target = request.Volume.IsMount ? Path.GetFileName(path) : path;
-        var (scan, listing) = await ListAsync(isBaseline: !request.HasHook, cancellationToken);
+        var (scan, listing) = await ListFirstAsync(cancellationToken);
         var result = new PassResult
         {
             SnapshotPath = $"/{target.TrimStart('/')}",
             Scan = scan,
             ListedFiles = listing.Files,
+            LeftOut = _leftOut,
             Digest = listing.Digest is null ? null : DigestOf(target, listing.Digest),
             IsHalfRestored = await IsHalfRestoredAsync(listing, cancellationToken),
             HasOldData = listing.Skipped.Any(name =>
@@ -78,7 +81,7 @@ internal sealed class VolumePass(BackupSession session, EngineCatalog engines, P
 
         if (!request.HasHook)
         {
-            await Node.RequestAsync(new SettleFiles(FileScan.OwnDirectories), cancellationToken);
+            await Node.RequestAsync(new SettleFiles(_leftOut.Skipped), cancellationToken);
         }
 
         var readAt = clock.GetUtcNow();
@@ -124,10 +127,33 @@ internal sealed class VolumePass(BackupSession session, EngineCatalog engines, P
         && ResticOutput.IsComplete(restic)
         && (long?)ResticOutput.Summary(restic)?["total_files_processed"] != listing.Files;
 
+    // Only a listing shows whether a pattern cuts into a database.
+    private async Task<(FileScan Scan, FilesListed Listing)> ListFirstAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var (scan, listing) = await ListAsync(isBaseline: !request.HasHook, cancellationToken);
+            var patterns = _leftOut.Patterns.Count;
+            _leftOut = _leftOut.Sparing(
+                request.IgnoresDatabases ? [] : [.. scan.Databases, .. request.KnownDatabases],
+                listing.Skipped,
+                request.Owned
+            );
+            if (_leftOut.Patterns.Count == patterns)
+            {
+                return (scan, listing);
+            }
+
+            // The databases in what it had skipped would otherwise count as changes.
+            await Node.RequestAsync(new CloseVolume(), cancellationToken);
+            await Node.RequestAsync(request.Volume, cancellationToken);
+        }
+    }
+
     private Task<(FileScan Scan, FilesListed Listing)> ListAsync(
         bool isBaseline,
         CancellationToken cancellationToken
-    ) => FileScan.RunAsync(Node, engines, isBaseline, session.Listed, cancellationToken);
+    ) => FileScan.RunAsync(Node, engines, _leftOut.Skipped, isBaseline, session.Listed, cancellationToken);
 
     // A snapshot of the same files under another path is another snapshot.
     private static string DigestOf(string target, string listing) =>
@@ -135,7 +161,11 @@ internal sealed class VolumePass(BackupSession session, EngineCatalog engines, P
 
     private IEnumerable<string> Exclusions(string path) =>
         FileScan
-            .OwnDirectories.Concat(request.Excluded.Select(pattern => ResticPattern.Literal(path) + pattern))
+            .OwnDirectories.Concat(
+                request
+                    .Excluded.Concat(_leftOut.Patterns.Select(PathPattern.ForRestic))
+                    .Select(pattern => ResticPattern.Literal(path) + pattern)
+            )
             .Select(pattern => $"--exclude={pattern}");
 
     /// <summary>Whether a restore has started to move the old entries away. See <c>place-volume.sh</c> and <c>patch-volume.sh</c>.</summary>
@@ -205,6 +235,17 @@ internal sealed record PassRequest(OpenVolume Volume, IReadOnlyList<string> Opti
     public Hook? Before { get; init; }
 
     public Hook? After { get; init; }
+
+    public LeftOutPaths LeftOut { get; init; } = LeftOutPaths.None;
+
+    /// <summary>Those of the last snapshot. A new pattern may hide the files by which they are recognized.</summary>
+    public IReadOnlyList<FoundDatabase> KnownDatabases { get; init; } = [];
+
+    /// <inheritdoc cref="WantedVolume.Owned"/>
+    public IReadOnlyList<string> Owned { get; init; } = [];
+
+    /// <inheritdoc cref="WantedVolume.IgnoresDatabases"/>
+    public bool IgnoresDatabases { get; init; }
 
     /// <inheritdoc cref="WantedVolume.SharesMoment"/>
     public bool SharesMoment { get; init; }

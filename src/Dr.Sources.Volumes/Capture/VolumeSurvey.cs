@@ -261,6 +261,7 @@ internal sealed class VolumeSurvey
                 )
                 {
                     Pause = _options.Pauses.FirstOrDefault(pause => pause.Selector.Matches(volume)),
+                    LeftOut = LeftOutPaths.Of(_options, volume, earlier),
                     MayBeInconsistent = IsIn(_options.MayBeInconsistent),
                     IgnoresDatabases = IsIn(_options.IgnoreDatabases),
                     LastConsistentPoint = LastConsistentPointOf(volume),

@@ -39,6 +39,8 @@ internal sealed record WantedVolume(ClusterVolume Volume, string? Node, VolumeSn
     /// <summary>Patterns of restic, relative to the volume, for the files that a database's own copy replaces.</summary>
     public IReadOnlyList<string> Excluded { get; init; } = [];
 
+    public LeftOutPaths LeftOut { get; init; } = LeftOutPaths.None;
+
     /// <summary>See <see cref="NodeCopies.PreloadAsync"/>.</summary>
     public bool IsPreload { get; init; }
 

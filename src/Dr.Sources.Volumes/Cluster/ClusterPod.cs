@@ -19,6 +19,9 @@ public sealed record ClusterPod(
     /// <summary>The paths that it mounts from its node without a claim.</summary>
     public IReadOnlyList<string> HostPaths { get; init; } = [];
 
+    /// <summary>The keys of its annotations that define a hook or an exclusion of Velero.</summary>
+    public IReadOnlyList<string> VeleroAnnotations { get; init; } = [];
+
     public string Uid { get; init; } = "";
 
     public PodPlacement? Placement { get; init; }
@@ -79,6 +82,10 @@ public sealed record ClusterPod(
             )
             {
                 HostPaths = paths,
+                VeleroAnnotations =
+                [
+                    .. (pod.ObjectAt("metadata", "annotations") ?? []).Select(entry => entry.Key).Where(IsOfVelero),
+                ],
                 Placement = NodeRules.PlacementOf(pod, claims),
                 ContainerIds = [.. running.Values.OfType<string>()],
                 EphemeralLimit = EphemeralLimitOf(pod),
@@ -93,6 +100,14 @@ public sealed record ClusterPod(
                 ],
             };
     }
+
+    private static bool IsOfVelero(string annotation) =>
+        annotation
+            is "pre.hook.backup.velero.io/command"
+                or "post.hook.backup.velero.io/command"
+                or "init.hook.restore.velero.io/container-image"
+                or "post.hook.restore.velero.io/command"
+                or "backup.velero.io/backup-volumes-excludes";
 
     private static long? EphemeralLimitOf(JsonObject pod) =>
         pod.ListAt("spec", "containers")

@@ -157,6 +157,7 @@ public sealed record ClusterStorage(
             Claim = claim is null ? null : $"{wanted.TextAt("namespace")}/{wanted.TextAt("name")}",
             RestoredFrom = claim.TextAt("metadata", "annotations", HeldClaims.RestoredFrom),
             Restore = RestoreRecord.Parse(claim.Annotation(HeldClaims.Restored)),
+            ExcludedPaths = claim.Annotation(PathPattern.Annotation) ?? "",
             Labels = labels.DistinctBy(label => label.Key).ToDictionary(label => label.Key, label => $"{label.Value}"),
         };
     }

@@ -42,6 +42,9 @@ public sealed record ClusterVolume(JsonObject Content)
     /// <summary>See <see cref="HeldClaims.Restored"/>; null without it.</summary>
     public RestoreRecord? Restore { get; init; }
 
+    /// <summary>The text of its claim's <see cref="PathPattern.Annotation"/>.</summary>
+    public string ExcludedPaths { get; init; } = "";
+
     /// <summary>Its own labels, and those of its claim.</summary>
     public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
 

@@ -32,6 +32,7 @@ internal sealed record FileScan(IReadOnlyList<FoundDatabase> Databases, IReadOnl
     public static async Task<(FileScan Scan, FilesListed Listing)> RunAsync(
         NodeSession session,
         EngineCatalog engines,
+        IReadOnlyList<string> skipped,
         bool isBaseline,
         Action<long> progress,
         CancellationToken cancellationToken
@@ -39,7 +40,7 @@ internal sealed record FileScan(IReadOnlyList<FoundDatabase> Databases, IReadOnl
     {
         var samples = new List<FileSample>();
         var listing = await session.ListAsync(
-            new ListFiles(OwnDirectories, engines.Search) { IsBaseline = isBaseline },
+            new ListFiles(skipped, engines.Search) { IsBaseline = isBaseline },
             report =>
             {
                 samples.AddRange(report.Samples.Take(MaxSamples - samples.Count));

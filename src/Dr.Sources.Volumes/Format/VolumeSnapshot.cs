@@ -87,6 +87,9 @@ public sealed record VolumeSnapshot
     /// <summary>The volume could not be copied or was in an abnormal state, so this is the snapshot of an earlier point.</summary>
     public bool IsStale { get; init; }
 
+    /// <summary>The patterns of the paths that it lacks on purpose; null if there are none. See <see cref="PathPattern"/>.</summary>
+    public IReadOnlyList<string>? LeftOut { get; init; }
+
     /// <summary>Some files could not be read.</summary>
     public bool IsIncomplete { get; init; }
 
@@ -166,7 +169,11 @@ public sealed record VolumeSnapshot
                             : ""
                     )
                 )
-        );
+        )
+        + DescribeLeftOut();
+
+    /// <summary>Continues a description; empty without <see cref="LeftOut"/>.</summary>
+    public string DescribeLeftOut() => LeftOut is null ? "" : $"; without {string.Join(", ", LeftOut)}";
 
     public IEnumerable<StoredPrograms> AllPrograms() =>
         (Databases ?? []).Select(database => database.Programs).OfType<StoredPrograms>();

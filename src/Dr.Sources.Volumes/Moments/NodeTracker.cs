@@ -21,12 +21,12 @@ internal sealed class NodeTracker(SessionHost node, CancellationToken cancellati
     private SnapshotDirectory? _copies;
     private DrException? _ended;
 
-    public Task TrackAsync(MomentVolume volume, OpenVolume directory, byte[] baseline) =>
+    public Task TrackAsync(MomentVolume volume, OpenVolume directory, IReadOnlyList<string> skipped, byte[] baseline) =>
         TryAsync(
             [volume],
             async () =>
             {
-                await RequestAsync(new TrackVolume(volume.Name, directory, FileScan.OwnDirectories, volume.IsQuiet));
+                await RequestAsync(new TrackVolume(volume.Name, directory, skipped, volume.IsQuiet));
                 foreach (var part in baseline.Chunk(BaselinePartSize))
                 {
                     await RequestAsync(new AddBaseline(volume.Name, part));

@@ -31,6 +31,9 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
     /// <summary>Whether its files stay if restic fails. They always stay if it is interrupted.</summary>
     public bool KeepsPartial { get; init; }
 
+    /// <summary>The patterns of the present entries that the run leaves alone.</summary>
+    public IReadOnlyList<string> LeftOut { get; set; } = target.Snapshot.LeftOut ?? [];
+
     /// <summary>An SSH login takes about as long as the transfer of all its files.</summary>
     public bool IsSmall => target.Snapshot.Bytes < 32 << 20;
 
@@ -48,7 +51,14 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
 
     /// <summary>The first ones of each script.</summary>
     public string[] Parameters =>
-        [target.Path, $"{run}", Marker, Path.GetFileName(target.Snapshot.SnapshotPath), isKubeletMount ? "yes" : ""];
+        [
+            target.Path,
+            $"{run}",
+            Marker,
+            Path.GetFileName(target.Snapshot.SnapshotPath),
+            isKubeletMount ? "yes" : "",
+            PathPattern.ForFind(LeftOut),
+        ];
 
     /// <exception cref="HostException">The node cannot be reached, or the volume is not mounted.</exception>
     public async Task<VolumeState> SurveyAsync(IHost host, CancellationToken cancellationToken, bool listsStage = false)

@@ -102,6 +102,7 @@ internal sealed class RestoreBackup(
     private SourceContext ContextOf(StepContext context, BackupScope scope, List<string> pods)
     {
         var backup = local?.Open(source) ?? (SourceContext)setup.OpenBackup!(context.Plan.Inventory.Cluster);
+        var restored = (context.Plan.Volumes?.Destinations() ?? []).Select(target => target.Snapshot).ToList();
         return backup with
         {
             Configured =
@@ -113,6 +114,7 @@ internal sealed class RestoreBackup(
                             OwnPods = pods,
                             PrecedesStop = scope.PrecedesStop,
                             Reread = scope.Reread,
+                            RestoredSnapshots = restored,
                             Only = scope.SkipsOthers ? scope.Claims : null,
                         }
                         : configured

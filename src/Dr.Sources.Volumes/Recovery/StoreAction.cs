@@ -149,6 +149,8 @@ internal sealed class StoreAction(RestoreBackup backup, HostSet hosts, TargetApi
                         IsIncomplete: false,
                         Consistency: Consistency.Unchanged or Consistency.Converged
                     }
+            // A claim is deleted only if the store has all its files.
+            where isReplaced || snapshot.LeftOut is null
             select backup.ForUndo(snapshot, capture) with
             {
                 Name = volume.Name,

@@ -12,7 +12,7 @@ internal static class VolumeScripts
 
     /// <summary>Prints a file below the directory <c>$1</c>. Folders do not count as data, because a kubelet creates one for each <c>subPath</c>.</summary>
     public const string FirstFile = """
-        find "$1/" -mindepth 1 \( -name lost+found -o -name '.dr-restore-*' -o -name '.dr-before-*' \) -prune -o ! -type d -print -quit
+        cd "$1/" && LC_ALL=C find . -mindepth 1 -regextype posix-extended \( -name lost+found -o -name '.dr-restore-*' -o -name '.dr-before-*' -o -regex "${left_out:-none}" \) -prune -o ! -type d -print -quit
         """;
 
     /// <summary>Begins the other scripts.</summary>

@@ -33,6 +33,7 @@ internal sealed class VolumeStaging(VolumeTools tools, RestoreSource.FromPoint s
             return false;
         }
 
+        LeaveUnstored(context, volume.Files);
         var state = await volume.Files.SurveyAsync(volume.Node.Host, cancellationToken);
         await PreparePatchAsync(context, volume, present, state, cancellationToken);
         return true;
@@ -51,6 +52,7 @@ internal sealed class VolumeStaging(VolumeTools tools, RestoreSource.FromPoint s
         var (node, files) = volume;
         var plan = context.Plan.RequiredVolumes;
         var request = new StageRequest();
+        LeaveUnstored(context, files);
         var state = keep || plan.IsRebuild ? null : await files.SurveyAsync(node.Host, cancellationToken);
         if (
             state
@@ -80,11 +82,27 @@ internal sealed class VolumeStaging(VolumeTools tools, RestoreSource.FromPoint s
         CancellationToken cancellationToken
     )
     {
+        LeaveUnstored(context, files);
         var isStored =
             StoredPresent.Find(context, StoredClaims.Step, files) is { } present
             && await files.SurveyAsync(host, cancellationToken) is { Listing.HasData: true, Unstored: [] } state
             && await MatchesAsync(context, state, present, cancellationToken);
         return await files.PlaceAsync(host, isStored, cancellationToken);
+    }
+
+    // What the backup of the present files has left out must stay, and all else can be undone.
+    private static void LeaveUnstored(StepContext context, NodeVolume files)
+    {
+        if (
+            (
+                StoredPresent.Find(context, StoredClaims.Step, files)
+                ?? StoredPresent.Find(context, StoringSteps.Prestore, files)
+            ) is
+            { } present
+        )
+        {
+            files.LeftOut = present.LeftOut ?? [];
+        }
     }
 
     private SnapshotReaders ReadersOf(StepContext context) =>

@@ -1,11 +1,13 @@
 # shellcheck shell=sh
 # Follows volume-places.sh. Removes the stage of a run that will not be resumed.
 # If that has the volume's own files, they stay, so that the next run takes them over and fetches only what they lack.
-# shellcheck disable=SC2154 # the variables come from volume-places.sh
+# shellcheck disable=SC2154,SC2034 # the variables are shared with volume-places.sh
 set -e
 rm -f "$list"
 if [ -e "$stage/stored" ]; then
-  rm -rf --one-file-system -- "$old"
+  left_out=$(cat "$stage/left-out" 2>/dev/null) || true
+  return_left_out
+  remove_stored
 elif [ -n "$mounted" ] && [ -e "$stage/placing" ] && [ ! -e "$stage/cleared" ] && [ -d "$old" ]; then
   # The volume still has the rest of these files.
   entries "$old" -exec mv -n -t "$path" -- {} +

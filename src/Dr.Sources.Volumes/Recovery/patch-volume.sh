@@ -51,11 +51,24 @@ begin_adoption() {
   make_stage && { [ -z "$mounted" ] || (umask 077 && mkdir -p "$new"); } && touch "$stage/adopting" && sync "$stage"
 }
 
+# A stage may be removed, so the entries that no backup has wait in $old. Those directly in a mount point stay there.
+set_left_out_aside() {
+  [ -n "$left_out" ] && [ -d "$path" ] || return 0
+  # shellcheck disable=SC2016 # the inner shell expands these
+  find_in "$path" -regex "$left_out" -prune -exec sh -c '
+    old=$1 mounted=$2; shift 2
+    for entry; do
+      [ -z "$mounted" ] || [ "${entry%/*}" != . ] || continue
+      (umask 022 && mkdir -p "$old") && (umask 077 && mkdir -p "$old/${entry%/*}") && mv -T --backup=numbered -- "$entry" "$old/$entry" || exit 1
+    done' sh "$old" "$mounted" {} +
+}
+
 adopt() {
   # The stage cannot be created on a full disk.
-  begin_adoption 2>/dev/null || { free_space "$path" && begin_adoption; } || exit 1
+  begin_adoption 2>/dev/null || { set_left_out_aside && free_space "$path" && begin_adoption; } || exit 1
+  set_left_out_aside || exit 1
   if [ -n "$mounted" ]; then
-    entries "$path" -exec mv -n -t "$new" -- {} + || exit 1
+    find_in "$path" -prune ! -regex "${left_out:-none}" -exec mv -n -t "$new" -- {} + || exit 1
   else
     [ -e "$new" ] || mv -T -- "$path" "$new" || exit 1
     # As in close-volume.sh, no container can mount or create this.

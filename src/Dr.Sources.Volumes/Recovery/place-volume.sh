@@ -15,7 +15,7 @@ is_used() {
   fi
   [ -e "$path" ] || return 1
   [ -d "$path" ] || return 0
-  [ -n "$(entries "$path" ! -name lost+found -print -quit)" ]
+  [ -n "$(movable ! -name lost+found -print -quit)" ]
 }
 
 # Once the old files are in $old, nothing changes them any more.
@@ -33,7 +33,7 @@ clear_mount() {
       umask 022
       mkdir -p "$old"
     )
-    entries "$path" -exec mv -t "$old" -- {} +
+    movable -exec mv -t "$old" -- {} +
   fi
   note_stored
   touch -r "$new" "$stage/cleared"
@@ -78,6 +78,7 @@ if [ ! -e "$marker" ]; then
     exit 1
   fi
   refuse_taken
+  printf %s "$left_out" >"$stage/left-out"
   true >"$stage/placing"
   if [ -n "$mounted" ]; then
     place_in_mount
@@ -92,10 +93,11 @@ if [ ! -e "$marker" ]; then
 fi
 
 modified=$(stat -c %y "$stage/cleared" 2>/dev/null) || true
+return_left_out
 if [ -e "$stage/stored" ]; then
-  rm -rf --one-file-system "$old"
-elif [ -n "$mounted" ] && [ -d "$old" ] && [ -z "$(find "$old" ! -type d -print -quit)" ]; then
-  find "$old" -depth -type d -delete
+  remove_stored
+elif [ -n "$mounted$left_out" ]; then
+  remove_if_empty
 fi
 rm -rf "$stage" "$list"
 [ -z "$modified" ] || touch -m -d "$modified" "$path"

@@ -36,12 +36,13 @@ kubelet_device=$(stat -L -c %d /var/lib/kubelet 2>/dev/null)
 printf '\0\0%s\0' "$(progress) ${mounted:-no} 0$(staged_size) ${kubelet_device:--} $device $space"
 
 root=$path
-[ "$1" != stage ] || root=$new
+[ "$1" != stage ] || root=$new left_out=
 
 # A file that the application removes meanwhile is skipped.
 if [ -d "$root" ] && [ "$(progress)" != Placed ]; then
-  find "$root/" -mindepth 1 \( -name '.dr-restore-*' -o -name '.dr-before-*' -o -name '.dr-copy-*' \) -prune -printf '! %P\0' \
-    -o -printf '%y %s %S %n %T@ %P\0' 2>/dev/null
+  (cd "$root" && find . -mindepth 1 -regextype posix-extended \
+    \( -name '.dr-restore-*' -o -name '.dr-before-*' -o -name '.dr-copy-*' \) -prune -printf '! %P\0' \
+    -o -regex "${left_out:-none}" -prune -o -printf '%y %s %S %n %T@ %P\0' 2>/dev/null)
 fi
 if [ -e "$stage/prepared" ] && [ -d "$stage/changes/$name" ]; then
   find "$stage/changes/$name" -type f -printf '+ %P\0'

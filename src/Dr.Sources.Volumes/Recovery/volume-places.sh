@@ -5,10 +5,11 @@
 # $3: the marker, a file in Dr's directory that exists once the volume is in place. It names the mount point of its disk
 # $4: the name of the volume's directory in the snapshot
 # $5: not empty if the kubelet has mounted the volume
+# $6: a regular expression for the paths that backups leave out, each as ./PATH; empty for none
 # Dr defines `first_file DIRECTORY` in front of it.
 # shellcheck disable=SC2034 # the scripts that follow use these variables
-path=$(readlink -m -- "$1") run=$2 marker=$3 name=$4 kubelet=$5
-shift 5
+path=$(readlink -m -- "$1") run=$2 marker=$3 name=$4 kubelet=$5 left_out=$6
+shift 6
 
 if [ "${path:-/}" = / ]; then
   echo 'the volume is the root directory, or its path cannot be resolved' >&2
@@ -38,6 +39,45 @@ entries() {
   from=$1
   shift
   find "$from" -mindepth 1 -maxdepth 1 ! -name '.dr-restore-*' ! -name '.dr-before-*' "$@"
+}
+
+# find_in DIRECTORY ARGUMENT...: runs find there, without Dr's own entries. The arguments may test for $left_out.
+find_in() (
+  cd "$1" && shift && LC_ALL=C find . -mindepth 1 -regextype posix-extended \( -name '.dr-restore-*' -o -name '.dr-before-*' \) -prune -o "$@"
+)
+
+# The entries of a mount point that must make room for restored ones. A left-out one stays unless $new has its name: a filer's .snapshot
+# cannot be moved.
+movable() {
+  # shellcheck disable=SC2016 # the inner shell expands these
+  find_in "$path" -prune \( ! -regex "${left_out:-none}" -o -exec sh -c '[ -e "$1/$2" ] || [ -L "$1/$2" ]' sh "$new" {} \; \) "$@"
+}
+
+# Moves the left-out entries of $old back into the volume. One stays if its name is taken, or if its directory is gone or is a link now.
+return_left_out() {
+  [ -n "$left_out" ] && [ -d "$old" ] || return 0
+  # shellcheck disable=SC2016 # the inner shell expands these
+  find_in "$old" -regex "$left_out" -prune -exec sh -c '
+    root=$1; shift
+    for entry; do
+      target=$root${entry#.}; parent=${target%/*}
+      [ -d "$parent" ] && [ "$(readlink -f -- "$parent")" = "$parent" ] && [ ! -e "$target" ] && [ ! -L "$target" ] || continue
+      modified=$(stat -c %y "$parent") && ! mountpoint -q "$entry" && mv -nT -- "$entry" "$target" && touch -m -d "$modified" "$parent"
+    done; true' sh "$path" {} +
+}
+
+# Removes the old files that the store has.
+remove_stored() {
+  if [ -z "$left_out" ]; then
+    rm -rf --one-file-system -- "$old"
+  elif [ -d "$old" ]; then
+    find_in "$old" -xdev -regex "$left_out" -prune -o ! -type d -exec rm -f -- {} +
+    remove_if_empty
+  fi
+}
+
+remove_if_empty() {
+  [ ! -d "$old" ] || [ -n "$(find "$old" ! -type d -print -quit)" ] || find "$old" -xdev -depth -type d -delete
 }
 
 # What cannot be searched counts as data.
