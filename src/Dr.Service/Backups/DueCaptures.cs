@@ -20,6 +20,7 @@ internal sealed record DueCaptures(IReadOnlyList<string> Namespaces, bool NeedsP
         DateTimeOffset now
     )
     {
+        stored = stored.SelectMany(same => same).Where(entry => entry.IsForPoints).ToLookup(entry => entry.Namespace);
         var awaited = point.Pending.Concat(point.Failed).ToList();
         var ended = awaited
             .SelectMany(space => stored[space].Take(1))

@@ -6,6 +6,7 @@ using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
 using Dr.Runs;
 using Dr.Service.Queues;
+using Dr.Service.Scheduling;
 using Dr.Service.Work;
 using Dr.Sources.Volumes.Capture;
 using Dr.Sources.Volumes.Format;
@@ -52,7 +53,15 @@ internal sealed class VolumesJob(DrConfiguration configuration, ProgramEnvironme
         using var composition = new BackupComposition(configuration, cluster, environment, _store.Value);
         var kind = cluster.Schedule.Volumes is null ? CaptureKind.Point : CaptureKind.Scheduled;
         var capture = await BackupsOf(cluster)
-            .CaptureAsync(composition.ContextOf(progress), part, kind, dueAt, isRepeated: false, cancellationToken);
+            .CaptureAsync(
+                composition.ContextOf(progress),
+                part,
+                kind,
+                dueAt,
+                isRepeated: false,
+                CopiedSince(cluster, dueAt),
+                cancellationToken
+            );
         if (capture is null)
         {
             return new JobResult(null, "another run has backed it up");
@@ -78,6 +87,14 @@ internal sealed class VolumesJob(DrConfiguration configuration, ProgramEnvironme
         {
             (_store.Value as IDisposable)?.Dispose();
         }
+    }
+
+    // Any other job than one of schedule.volumes is for a point, or follows a gap.
+    private static DateTimeOffset? CopiedSince(ClusterOptions cluster, DateTimeOffset dueAt)
+    {
+        var times = ClusterTimes.Of(cluster);
+        var backup = times.Backup?.Last(dueAt) ?? DateTimeOffset.MinValue;
+        return times.Volumes?.Last(dueAt) == dueAt && backup < dueAt ? backup : null;
     }
 
     private NamespaceBackups BackupsOf(ClusterOptions cluster) =>

@@ -134,6 +134,7 @@ internal sealed class DatabaseChoice(EngineCatalog engines, PointRepositories re
         // The log makes up for a backup that has failed, and the engine's own copy does not depend on the other files.
         var relevant = snapshot with
         {
+            Databases = null,
             IsStale = snapshot.IsStale && log is null,
             IsPending = snapshot.IsPending && log is null,
             Inconsistency = database.Database.Consistency == Consistency.Database ? null : snapshot.Inconsistency,

@@ -21,6 +21,11 @@ internal static class SnapshotDoubts
         {
             yield return $"{snapshot.Name}: {doubt}";
         }
+        foreach (var database in (snapshot.Databases ?? []).Where(database => database.Logged is not null))
+        {
+            yield return $"the files of {database} in {snapshot.Name} are from {HumanText.Time(database.CopiedAt!.Value)}; only a restore and `dr-restore sql` replay its log";
+        }
+
         if (snapshot.IsIncomplete)
         {
             yield return $"the backup could not read all files of {snapshot.Name}";

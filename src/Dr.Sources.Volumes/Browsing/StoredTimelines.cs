@@ -8,6 +8,7 @@ using Dr.Segments;
 using Dr.Signing;
 using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Logs;
 using Dr.Sources.Volumes.Timelines;
 using Dr.Stores;
 
@@ -107,8 +108,9 @@ internal sealed class StoredTimelines(
             .ToAsyncEnumerable()
             .Where(HasObjectsAsync)
             .ToListAsync(cancellationToken);
+        var hasLog = await NeededLogs.ListAsync(_segments, timeline.NeededLogs, cancellationToken);
         return new(
-            new OfferedBackups(timeline, withObjects.Contains).List(),
+            new OfferedBackups(timeline, withObjects.Contains) { HasLog = hasLog }.List(),
             [
                 .. objects.Select(window => window with { Source = RestoreParts.Objects, Stored = [] }),
                 .. await ReadWindowsAsync(reader, () => Task.FromResult(listing), cancellationToken),

@@ -36,7 +36,15 @@ internal sealed class CaptureRun(
         if (options.Only is { } only)
         {
             var others = survey.Wanted.Select(wanted => wanted.Volume.Name).Except(only).ToHashSet();
-            _carried.AddRange(last?.Volumes.Where(volume => others.Contains(volume.Name)) ?? []);
+            _carried.AddRange(
+                from volume in last?.Volumes ?? []
+                where others.Contains(volume.Name)
+                select volume with
+                {
+                    Snapshot = volume.Snapshot?.WithoutLogs(),
+                    Unaccepted = volume.Unaccepted?.WithoutLogs(),
+                }
+            );
             survey.Wanted.RemoveAll(wanted => others.Contains(wanted.Volume.Name));
         }
 
@@ -76,6 +84,11 @@ internal sealed class CaptureRun(
             is { } failed
             ? new($"no volume could be copied; {failed.Name}: {failed.Problem!.Message}", failed.Problem.Hint)
             : null;
+
+    private CaptureKind KindOf(List<CopyResult> results) =>
+        results.Exists(result => result.Fresh?.Databases?.Any(database => database.Logged is not null) == true)
+            ? CaptureKind.Logged
+            : kind;
 
     // The pods of the DaemonSet are deleted at every upgrade of the chart. What was uploaded is not sent again.
     private async Task<List<CopyResult>> CopyAsync(
@@ -135,7 +148,7 @@ internal sealed class CaptureRun(
             Cluster = context.Cluster,
             ClusterUid = site.ClusterUid,
             Namespace = space,
-            Kind = failure is null ? kind : CaptureKind.Failed,
+            Kind = failure is null ? KindOf(results) : CaptureKind.Failed,
             StartedAt = CaptureEntry.Truncate(_startedAt),
             CompletedAt = CaptureEntry.Truncate(context.Clock.GetUtcNow()),
             PrecedesRollback = options.PrecedesStop || options.Only is not null,

@@ -15,7 +15,11 @@ internal sealed class GroupAttempt(NodeCopies nodes, IReadOnlyList<WantedVolume>
     private readonly Dictionary<string, CopyResult> _results = [];
     private readonly Dictionary<string, SnapshotEditor> _editors = [];
     private readonly Dictionary<IServerCopy, DateTimeOffset> _copiedAt = [];
+    private Func<DatabaseServer, IServerCopy, IServerCopy>? _withLog;
     private bool _isDisposed;
+
+    /// <summary>Null if its servers must be copied.</summary>
+    public LoggedCopies? LoggedCopies { get; init; }
 
     /// <summary>Replicas first.</summary>
     public IReadOnlyList<IServerCopy> Copies => [.. _copies.OrderBy(copy => !copy.IsReplica)];
@@ -62,16 +66,14 @@ internal sealed class GroupAttempt(NodeCopies nodes, IReadOnlyList<WantedVolume>
             }
             : result;
 
-    /// <inheritdoc cref="IServerCopy.Complete"/>
-    public DatabaseServer Complete(DatabaseServer server) =>
-        server with
-        {
-            Member = _copies.Find(copy => copy.Server.Key == server.Key)?.Complete(server.Member) ?? server.Member,
-        };
-
-    /// <inheritdoc cref="ServerOutcome.CopiedAt"/>
-    public DateTimeOffset? CopiedAt(DatabaseServer server) =>
-        _copies.Find(copy => copy.Server.Key == server.Key) is { } copy ? _copiedAt[copy] : null;
+    /// <param name="failure">See <see cref="ServerOutcome.Failure"/>.</param>
+    public ServerOutcome OutcomeOf(DatabaseServer server, DrException? failure) =>
+        _copies.Find(copy => copy.Server.Key == server.Key) is { } copy
+            ? new(server with { Member = copy.Complete(server.Member) }, _copiedAt[copy], failure)
+            {
+                Logged = copy as LoggedCopy,
+            }
+            : new(server, null, failure);
 
     public async ValueTask DisposeAsync()
     {
@@ -96,6 +98,18 @@ internal sealed class GroupAttempt(NodeCopies nodes, IReadOnlyList<WantedVolume>
         }
 
         var group = found.ConvertAll(pair => pair.Login);
+        if (LoggedCopies is not null && refusals.Count == 0 && found.Count > 0)
+        {
+            var known = found.ConvertAll(pair =>
+                pair.Server with
+                {
+                    Login = pair.Login,
+                    Member = pair.Login.MemberAmong(group),
+                }
+            );
+            _withLog = await LoggedCopies.PlanAsync(known, volumes, cancellationToken);
+        }
+
         var ordered = found
             .Select(pair => (pair.Server, Login: pair.Login.Among(group)))
             .OrderByDescending(pair => pair.Login.Depth);
@@ -124,7 +138,10 @@ internal sealed class GroupAttempt(NodeCopies nodes, IReadOnlyList<WantedVolume>
     {
         var node = await nodes.OnAsync(server.Process.NodeName);
         var startedAt = node.Node.Clock.GetUtcNow();
-        if (await login.StartAsync(node.Node, cancellationToken) is { } copy)
+        var copy = _withLog is null
+            ? await login.StartAsync(node.Node, cancellationToken)
+            : _withLog(server, await login.StartMarkAsync(node.Node, cancellationToken));
+        if (copy is not null)
         {
             _copies.Add(copy);
             _copiedAt[copy] = startedAt;

@@ -30,6 +30,7 @@ internal sealed class GroupCopy(
     private IReadOnlyList<DatabaseServer> _servers = [];
     private GroupAttempt? _attempt;
     private int _interruptions;
+    private bool _usesLogs = true;
 
     public IReadOnlyList<WantedVolume> Volumes => volumes;
 
@@ -52,7 +53,10 @@ internal sealed class GroupCopy(
                 GiveUpServers(all: _interruptions > MaxServerAttempts);
             }
 
-            _attempt = new GroupAttempt(nodes, volumes, [.. _results.Keys]);
+            _attempt = new GroupAttempt(nodes, volumes, [.. _results.Keys])
+            {
+                LoggedCopies = _usesLogs ? nodes.LoggedCopies : null,
+            };
             var result = await _attempt.ReadAsync(
                 _servers.Where(server => !_failures.ContainsKey(server.Key)),
                 cancellationToken
@@ -83,11 +87,8 @@ internal sealed class GroupCopy(
     public async Task<List<CopyResult>> SaveAsync(MomentResult moment, CancellationToken cancellationToken)
     {
         var outcomes = _servers
-            .Select(server => new ServerOutcome(
-                _attempt?.Complete(server) ?? server,
-                _attempt?.CopiedAt(server),
-                _failures.GetValueOrDefault(server.Key)
-            ))
+            .Select(server => (Server: server, Failure: _failures.GetValueOrDefault(server.Key)))
+            .Select(each => _attempt?.OutcomeOf(each.Server, each.Failure) ?? new(each.Server, null, each.Failure))
             .ToList();
         var sharing = _results.Keys.Where(name => moment.Volumes[name].Fresh?.Moment is not null).ToList();
         var results = new List<CopyResult>();
@@ -145,10 +146,18 @@ internal sealed class GroupCopy(
 
     private async Task InterruptAsync(ServerFailure interruption)
     {
+        // The servers still get all their attempts.
+        if (_attempt!.Copies.Any(copy => copy is LoggedCopy))
+        {
+            _usesLogs = false;
+            await DiscardAttemptAsync();
+            return;
+        }
+
         var (server, reason) = interruption;
         _interrupted.UnionWith(server.Volumes);
         // A volume that could not be copied at all keeps that result, so its server cannot succeed either.
-        if (++_interruptions >= MaxServerAttempts || !server.Volumes.All(_attempt!.Unfinished.Contains))
+        if (++_interruptions >= MaxServerAttempts || !server.Volumes.All(_attempt.Unfinished.Contains))
         {
             _failures[server.Key] = reason;
         }

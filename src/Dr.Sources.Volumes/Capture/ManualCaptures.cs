@@ -125,7 +125,17 @@ public sealed class ManualCaptures(SourceContext context)
         {
             try
             {
-                return (await backups.CaptureAsync(context, space, kind, dueAt, isRepeated: true, cancellationToken))!;
+                return (
+                    await backups.CaptureAsync(
+                        context,
+                        space,
+                        kind,
+                        dueAt,
+                        isRepeated: true,
+                        copiedSince: null,
+                        cancellationToken
+                    )
+                )!;
             }
             catch (LeaseHeldException held)
             {

@@ -31,6 +31,7 @@ public sealed class NamespaceBackups(TimeProvider clock) : IDisposable
     /// <summary>Captures a namespace, and commits the result, also if it is a <see cref="NamespaceCapture.Failure"/>.</summary>
     /// <param name="dueAt">The capture has the claims of this time or later.</param>
     /// <param name="isRepeated">Whether to capture it although another run has done so since that time.</param>
+    /// <param name="copiedSince">A followed database that was copied since then is not copied again. Null to copy all.</param>
     /// <returns>Null if there was nothing to do.</returns>
     /// <exception cref="LeaseHeldException">The namespace is being captured, or its repository pruned.</exception>
     /// <exception cref="DrException">The API server or the store failed.</exception>
@@ -40,6 +41,7 @@ public sealed class NamespaceBackups(TimeProvider clock) : IDisposable
         CaptureKind kind,
         DateTimeOffset dueAt,
         bool isRepeated,
+        DateTimeOffset? copiedSince,
         CancellationToken cancellationToken
     )
     {
@@ -61,14 +63,24 @@ public sealed class NamespaceBackups(TimeProvider clock) : IDisposable
                 .ToList();
             if (
                 !isRepeated
-                && earlier is [{ Kind: not CaptureKind.Failed } newest, ..]
+                && earlier.Find(entry => entry.IsForPoints || copiedSince is not null)
+                    is { Kind: not CaptureKind.Failed } newest
                 && newest.IsSince(dueAt, clock.GetUtcNow())
             )
             {
                 return null;
             }
 
-            var run = new CaptureRun(OptionsOf(context), context, space, kind, earlier);
+            var run = new CaptureRun(
+                OptionsOf(context) with
+                {
+                    CopiedSince = copiedSince,
+                },
+                context,
+                space,
+                kind,
+                earlier
+            );
             return await context.Progress.StepAsync(
                 $"volumes/{space}",
                 $"back up the volumes of namespace {space}",

@@ -32,6 +32,24 @@ internal sealed class NodeCopies(
 
     public string Namespace => space;
 
+    /// <summary>Null if all servers are to be copied. A point may be waiting for this backup.</summary>
+    public LoggedCopies? LoggedCopies =>
+        options.CopiedSince is { } since && !survey.Site.MayHaveDamagedLog(space)
+            ? new(
+                new[] { since, survey.Site.Facts.Captures?.Since ?? since }.Max(),
+                restic.Files.Repository,
+                new(
+                    new(
+                        context.RequiredStorage.Store,
+                        context.RequiredStorage.Layout,
+                        context.RequiredStorage.Trusted()
+                    ),
+                    context.Clock
+                ),
+                context.Clock
+            )
+            : null;
+
     /// <summary>Whether a command was lost with the pod that gave access to one of the nodes.</summary>
     public bool HasLostPod => _hosts.Any(host => HostSet.HasLostPodSince(host, _startedAt));
 

@@ -35,7 +35,7 @@ internal static class VolumeConsistency
             Fresh = fresh with
             {
                 CapturedAt = databases
-                    .Select(database => database.CopiedAt ?? fresh.CapturedAt)
+                    .Select(database => database.Logged?.Until ?? database.CopiedAt ?? fresh.CapturedAt)
                     .Append(fresh.CapturedAt)
                     .Min(),
                 Consistency = OfVolume(files, databases.ConvertAll(database => database.Consistency)),
@@ -77,9 +77,19 @@ internal static class VolumeConsistency
                     result,
                     (isSpread && result.IsConverged) || result.Scan.HasChanged(server.Engine, database.Path)
                 );
-            yield return copiedAt is null
-                ? new(database with { Consistency = plain }, failure, lacksData)
-                : new(database with { CopiedAt = copiedAt == result.Fresh!.Moment ? null : copiedAt }, null);
+            yield return (copiedAt, outcome.Logged) switch
+            {
+                (null, _) => new(database with { Consistency = plain }, failure, lacksData),
+                ({ } until, { } logged) => new(
+                    database with
+                    {
+                        CopiedAt = logged.CopiedAt,
+                        Logged = new(until, database.Member is null ? null : logged.Replay),
+                    },
+                    null
+                ),
+                _ => new(database with { CopiedAt = copiedAt == result.Fresh!.Moment ? null : copiedAt }, null),
+            };
         }
     }
 
@@ -191,4 +201,8 @@ internal static class VolumeConsistency
 
 /// <param name="CopiedAt">Its own copy has all that was committed before this time; null if it has no such copy.</param>
 /// <param name="Failure">Why it has none; null if it needs none.</param>
-internal sealed record ServerOutcome(DatabaseServer Server, DateTimeOffset? CopiedAt, DrException? Failure);
+internal sealed record ServerOutcome(DatabaseServer Server, DateTimeOffset? CopiedAt, DrException? Failure)
+{
+    /// <summary>Null unless that copy relies on its log.</summary>
+    public LoggedCopy? Logged { get; init; }
+}

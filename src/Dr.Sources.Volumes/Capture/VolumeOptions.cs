@@ -69,6 +69,9 @@ internal sealed record VolumeOptions(VolumeTools Tools, EngineCatalog Engines) :
     /// <summary>Volumes that cause no warning if a backup gets no consistent state of them.</summary>
     public IReadOnlyList<VolumeSelector> MayBeInconsistent { get; init; } = [];
 
+    /// <summary>A followed database that was copied since this time costs only its log. Null to copy all.</summary>
+    public DateTimeOffset? CopiedSince { get; init; }
+
     /// <summary>For a rollback: the claims to copy. The others keep their entries of the last capture. Null for all.</summary>
     public IReadOnlyList<string>? Only { get; init; }
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Dr.Catalogs;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Manifests;
@@ -43,6 +44,16 @@ internal sealed class VolumeSite(VolumeOptions options, NodeLogin login, Cluster
         Checked.Any(entry =>
             entry.ControlPlane == PointState.Suspect || entry.Damage.Any(damage => damage.Application == application)
         );
+
+    /// <summary>Whether a recent proof has failed to replay one of its logs.</summary>
+    public bool MayHaveDamagedLog(string application) =>
+        Checked
+            .SelectMany(entry => entry.Proofs)
+            .SelectMany(proof => proof.Findings)
+            .Any(finding =>
+                finding.Code == Codes.Continuous.Damaged
+                && finding.Subject.StartsWith($"{application}/", StringComparison.Ordinal)
+            );
 
     /// <exception cref="ClusterException">The API server cannot be reached, or refuses.</exception>
     public static async Task<VolumeSite> ReadAsync(

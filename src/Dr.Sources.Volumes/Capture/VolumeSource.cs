@@ -100,7 +100,7 @@ internal sealed class VolumeSource(
         async Task<List<CaptureEntry>> ListAsync()
         {
             var all = await _log.ListAsync(null, cancellationToken);
-            return [.. spaces.SelectMany(space => all[space].Take(1))];
+            return [.. spaces.SelectMany(space => all[space].Where(entry => entry.IsForPoints).Take(1))];
         }
     }
 

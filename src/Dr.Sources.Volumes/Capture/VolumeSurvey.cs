@@ -33,7 +33,7 @@ internal sealed class VolumeSurvey
         [
             .. captures
                 .OrderByDescending(capture => capture.Id)
-                .SelectMany(capture => capture.Snapshots())
+                .SelectMany(capture => capture.Snapshots().Select(snapshot => snapshot.WithoutLogs()))
                 .Concat(site.Facts.Snapshots.Select(snapshot => snapshot with { IsPending = false }))
                 .DistinctBy(snapshot => snapshot.Uid)
                 .DistinctBy(snapshot => snapshot.Name),

@@ -64,6 +64,14 @@ internal interface IServerLogin
     /// <exception cref="DrException">The copy cannot start. Nothing is left behind.</exception>
     Task<IServerCopy?> StartAsync(SessionHost node, CancellationToken cancellationToken);
 
+    /// <summary>
+    /// Starts a copy that only finds the position of its log, as the <see cref="DatabaseMember.LogEnd"/> of
+    /// <see cref="IServerCopy.Complete"/>. Only for an engine with a <see cref="DatabaseEngine.Log"/>.
+    /// </summary>
+    /// <inheritdoc cref="StartAsync" path="/exception"/>
+    Task<IServerCopy> StartMarkAsync(SessionHost node, CancellationToken cancellationToken) =>
+        throw new NotSupportedException($"{Engine.Name} has no log");
+
     /// <summary>Compares the temporary space that the copy needs with what Dr may use. Changes nothing.</summary>
     /// <param name="folder">Dr's directory on the node.</param>
     /// <returns>Null unless the copy is close to the limit.</returns>

@@ -140,9 +140,10 @@ internal sealed class SnapshotDirectory
     }
 
     /// <summary>Takes all entries of a directory of another snapshot. Directories that both have are merged.</summary>
-    public async Task MergeAsync(SnapshotDirectory other, CancellationToken cancellationToken)
+    /// <param name="start">Only the entries whose keys begin with this.</param>
+    public async Task MergeAsync(SnapshotDirectory other, CancellationToken cancellationToken, string start = "")
     {
-        foreach (var (key, node) in other._nodes)
+        foreach (var (key, node) in other._nodes.Where(entry => entry.Key.StartsWith(start, StringComparison.Ordinal)))
         {
             if (
                 await other.ChildAsync(key, cancellationToken) is { } theirs

@@ -11,6 +11,7 @@ namespace Dr.Sources.Volumes.Editing;
 /// </summary>
 internal sealed class SnapshotEditor(ResticDocuments documents, VolumeSnapshot snapshot, string tag, TimeProvider clock)
 {
+    private readonly Dictionary<string, SnapshotDirectory> _earlier = [];
     private (JsonNode Document, SnapshotDirectory Root)? _original;
     private long _addedBytes;
 
@@ -29,6 +30,19 @@ internal sealed class SnapshotEditor(ResticDocuments documents, VolumeSnapshot s
     {
         _addedBytes += part.AddedBytes;
         return (await ReadAsync(part.Snapshot, cancellationToken)).Root;
+    }
+
+    /// <summary>Takes the entries of a directory whose names begin with a text from an earlier snapshot of the volume.</summary>
+    /// <param name="path">Relative to the volume.</param>
+    public async Task TakeAsync(VolumeSnapshot earlier, string path, string start, CancellationToken cancellationToken)
+    {
+        if (!_earlier.TryGetValue(earlier.Snapshot, out var root))
+        {
+            root = _earlier[earlier.Snapshot] = (await ReadAsync(earlier.Snapshot, cancellationToken)).Root;
+        }
+
+        var theirs = await root.OpenAsync($"{earlier.SnapshotPath}/{path}", cancellationToken);
+        await (await OpenAsync(path, cancellationToken)).MergeAsync(theirs, cancellationToken, TreeName.KeyOf(start));
     }
 
     /// <summary>For files that were written while restic read them: their last write may not have changed their times.</summary>

@@ -23,6 +23,11 @@ public sealed record CaptureEntry(
 
     public Digest Digest => Digest.FromHash(Convert.FromHexString(Hash));
 
+    /// <summary>Whether a point can take its result.</summary>
+    public bool IsForPoints => Kind != CaptureKind.Logged;
+
+    public bool IsScheduled => Kind is CaptureKind.Scheduled or CaptureKind.Logged;
+
     // "points" lets the released policy of the pruner, */points/*, apply.
     public static string PrefixIn(StoreLayout layout) => $"{layout.SharedPrefix(VolumesFacts.Source)}captures/points/";
 

@@ -18,6 +18,9 @@ public enum CaptureKind
 
     /// <summary>It stored nothing, and records why.</summary>
     Failed,
+
+    /// <summary>Like <see cref="Scheduled"/>, but a database has a <see cref="LoggedState"/>. No point uses it.</summary>
+    Logged,
 }
 
 /// <summary>The signed record that commits one backup of a namespace's volumes. It holds no secret in clear.</summary>

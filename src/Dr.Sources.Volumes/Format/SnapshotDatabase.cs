@@ -35,8 +35,16 @@ public sealed record SnapshotDatabase(string Engine, string Path, Consistency Co
     /// <summary>When its own copy began, if that is older than the moment of its namespace. Otherwise null.</summary>
     public DateTimeOffset? CopiedAt { get; init; }
 
+    /// <summary>Null unless its files are those of an earlier backup, at <see cref="CopiedAt"/>.</summary>
+    public LoggedState? Logged { get; init; }
+
     public override string ToString() => $"{Engine} at /{Path}";
 }
+
+/// <summary>The state of a database that its stored log reaches from its files.</summary>
+/// <param name="Until">It has all that was committed before this time.</param>
+/// <param name="Replay">Null for a replica or a part, and if nothing was written since its files.</param>
+public sealed record LoggedState(DateTimeOffset Until, LogReplay? Replay);
 
 /// <param name="Name">Its path in the data directory, or the absolute path that the server has for it.</param>
 /// <param name="Path">Relative to the volume of that claim.</param>

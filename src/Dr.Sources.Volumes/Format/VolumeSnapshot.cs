@@ -164,9 +164,10 @@ public sealed record VolumeSnapshot
                     $"; {same.First()}{(same.Count() > 1 ? $" and {same.Count() - 1} more" : "")}"
                     + (same.Key.Consistency == Consistency ? "" : $" ({Describe(same.Key.Consistency)})")
                     + (
-                        Moment - same.Min(database => database.CopiedAt) is { } lead
+                        same.Any(database => database.Logged is not null) ? ", from its log"
+                        : Moment - same.Min(database => database.CopiedAt) is { } lead
                             ? $", up to {HumanText.Duration(lead)} older"
-                            : ""
+                        : ""
                     )
                 )
         )
@@ -177,6 +178,20 @@ public sealed record VolumeSnapshot
 
     public IEnumerable<StoredPrograms> AllPrograms() =>
         (Databases ?? []).Select(database => database.Programs).OfType<StoredPrograms>();
+
+    /// <summary>The parts of stored logs that it needs.</summary>
+    public IEnumerable<LogSegments> NeededLogs() =>
+        (Databases ?? []).Select(database => database.Logged?.Replay?.Segments).OfType<LogSegments>();
+
+    /// <summary>What it has by itself: each database is as old as its files.</summary>
+    public VolumeSnapshot WithoutLogs() =>
+        Databases?.Where(database => database.Logged is not null).Min(database => database.CopiedAt) is { } oldest
+            ? this with
+            {
+                CapturedAt = oldest < CapturedAt ? oldest : CapturedAt,
+                Databases = [.. Databases.Select(database => database with { Logged = null })],
+            }
+            : this;
 
     /// <summary>Without the warning about a loss, so that its state counts as normal.</summary>
     public VolumeSnapshot WithoutLoss() => Life is null ? this : this with { Life = Life with { Loss = null } };

@@ -31,6 +31,19 @@ internal sealed class IndexWatch(SegmentReader segments, TimeProvider clock)
         }
     }
 
+    /// <summary>Takes the index after <see cref="Newest"/>, which must not be null.</summary>
+    /// <returns>False if there is none yet.</returns>
+    public async Task<bool> AdvanceAsync(CancellationToken cancellationToken)
+    {
+        var next = await segments.FirstIntactAsync(
+            new(Newest!.Source, Newest.Chain, [Newest.Number]),
+            [Newest.Number + 1],
+            cancellationToken
+        );
+        Newest = next ?? Newest;
+        return next is not null;
+    }
+
     /// <summary>Waits while a running service has not stored some logs up to a time. All calls share one <see cref="Timeout"/>.</summary>
     /// <param name="time">Null to read the index without waiting.</param>
     /// <returns>Whether they have reached it.</returns>
@@ -52,17 +65,9 @@ internal sealed class IndexWatch(SegmentReader segments, TimeProvider clock)
         )
         {
             if (
-                await segments.FirstIntactAsync(
-                    new(Newest.Source, Newest.Chain, [Newest.Number]),
-                    [Newest.Number + 1],
-                    cancellationToken
-                ) is
-                { } next
+                !await AdvanceAsync(cancellationToken)
+                && (clock.GetUtcNow() - Newest.WrittenAt > Timeout || !await _poll.NextAsync(cancellationToken))
             )
-            {
-                Newest = next;
-            }
-            else if (clock.GetUtcNow() - Newest.WrittenAt > Timeout || !await _poll.NextAsync(cancellationToken))
             {
                 return false;
             }

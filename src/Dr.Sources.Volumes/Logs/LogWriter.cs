@@ -41,7 +41,8 @@ internal sealed class LogWriter(StreamEnd indexed, LogUploads uploads, SourceCon
     public bool IsBroken => _upload.IsFaulted;
 
     public bool IsDue =>
-        _upload.IsCompleted && (Open.IsIdle || Open.IsFull || context.Clock.GetElapsedTime(_flushedAt) >= every);
+        _upload.IsCompleted
+        && (Open.IsIdle || Open.IsFull || Open.IsUrgent || context.Clock.GetElapsedTime(_flushedAt) >= every);
 
     /// <summary>Completes when the segment before <see cref="Open"/> is stored.</summary>
     public Task Uploaded => _upload;

@@ -48,6 +48,9 @@ internal sealed class OpenSegment : IDisposable
 
     public LogFacts Facts { get; set; }
 
+    /// <summary>A backup may be waiting for it.</summary>
+    public bool IsUrgent { get; set; }
+
     public bool IsFull => Position - _header.From.Offset >= FullSize;
 
     /// <summary>Whether only time has passed, which the index can record.</summary>

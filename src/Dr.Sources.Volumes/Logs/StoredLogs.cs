@@ -98,6 +98,16 @@ internal sealed class StoredLogs(SegmentReader segments, IReadOnlyList<Identity>
         );
     }
 
+    /// <summary>Verifies the headers of a replay that a backup has recorded.</summary>
+    /// <exception cref="KeyException">No identity opens a segment.</exception>
+    public async Task VerifyAsync(LogReplay replay, CancellationToken cancellationToken)
+    {
+        var (stream, id, first, last, _) = replay.Segments;
+        var chain = new SegmentChain(stream, id, [last]);
+        var start = await segments.ReadAsync(chain, first, cancellationToken);
+        _data.RefuseClosed(await segments.ReadOnAsync(chain, start, cancellationToken).ToListAsync(cancellationToken));
+    }
+
     /// <summary>The number of commits that a chain has by a time, as <see cref="LogFacts.Commits"/> counts them.</summary>
     /// <param name="path">See <see cref="ReadPathAsync"/>. It is not empty.</param>
     public async Task<long> CountAsync(

@@ -49,6 +49,7 @@ internal static class LogDecisions
             .Destinations()
             .Select(target => target.Snapshot)
             .Where(snapshot => snapshot.Application() == space && !volumes.HasOnlyLogged(snapshot.Name))
+            .Where(snapshot => !(snapshot.Moment >= database.Log!.Reached))
             .ToList();
         if (older.Count == 0)
         {

@@ -113,7 +113,7 @@ internal static class VolumeItems
             return new(Part, snapshot.Name, ItemState.NotChecked)
             {
                 Reason = reason,
-                Moment = snapshot.CapturedAt,
+                Moment = snapshot.WithoutLogs().CapturedAt,
                 HasOwnLog = true,
             };
         }

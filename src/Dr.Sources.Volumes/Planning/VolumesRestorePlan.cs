@@ -61,7 +61,9 @@ public sealed record VolumesRestorePlan(
 
     /// <summary>The time of the oldest data that a volume gets.</summary>
     public DateTimeOffset MomentOf(VolumeSnapshot snapshot) =>
-        HasOnlyLogged(snapshot.Name) ? LogOf(snapshot.Name)!.Reached : snapshot.CapturedAt;
+        LogOf(snapshot.Name) is { } log && (HasOnlyLogged(snapshot.Name) || log.Reached < snapshot.CapturedAt)
+            ? log.Reached
+            : snapshot.CapturedAt;
 
     /// <summary>What a rebuild does for some namespaces.</summary>
     public VolumesRestorePlan Of(params IReadOnlyList<string> applications) =>

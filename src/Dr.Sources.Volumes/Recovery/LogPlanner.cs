@@ -57,6 +57,38 @@ internal sealed class LogPlanner
         CancellationToken cancellationToken
     )
     {
+        var replaced = Replaced.Keys.ToList();
+        (StoredServer First, PlannedLog? Log) planned;
+        try
+        {
+            planned = await PlanRequestedAsync(group, cancellationToken);
+        }
+        catch (DrException exception) when (IsOptional && exception is IntegrityException or KeyException)
+        {
+            planned = (group[0], new(group[0].Moment, exception.Message, null));
+        }
+
+        if (group[0].Database.Logged is { } logged && !(planned.Log?.Reached >= logged.Until))
+        {
+            planned = (
+                group[0],
+                await new LoggedPlanner(_logs, Time, IsOptional).PlanAsync(group[0], planned.Log, cancellationToken)
+            );
+        }
+
+        if (planned.First.Snapshot == group[0].Snapshot)
+        {
+            Replaced.Keys.Except(replaced).ToList().ForEach(name => Replaced.Remove(name));
+        }
+
+        return planned;
+    }
+
+    private async Task<(StoredServer, PlannedLog?)> PlanRequestedAsync(
+        List<StoredServer> group,
+        CancellationToken cancellationToken
+    )
+    {
         var first = group[0];
         if (
             !_source.Request.Moments.ContainsKey(VolumesFacts.Source)
@@ -66,19 +98,10 @@ internal sealed class LogPlanner
             return (first, null);
         }
 
-        var replaced = Replaced.Keys.ToList();
-        try
-        {
-            var chains = await ListAsync(group, cancellationToken);
-            return chains.TrueForAll(chain => chain.Facts.Since > Time)
-                ? (first, null)
-                : await PlanAsync(group, chains, cancellationToken);
-        }
-        catch (DrException exception) when (IsOptional && exception is IntegrityException or KeyException)
-        {
-            Replaced.Keys.Except(replaced).ToList().ForEach(name => Replaced.Remove(name));
-            return (first, new(first.Moment, exception.Message, null));
-        }
+        var chains = await ListAsync(group, cancellationToken);
+        return chains.TrueForAll(chain => chain.Facts.Since > Time)
+            ? (first, null)
+            : await PlanAsync(group, chains, cancellationToken);
     }
 
     private async Task<List<StoredChain>> ListAsync(List<StoredServer> group, CancellationToken cancellationToken)

@@ -92,7 +92,7 @@ internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage, 
     {
         if (log.From is null)
         {
-            return log.IsExpired ? long.MaxValue : 0;
+            return log.IsExpired ? log.FirstOfCaptures ?? long.MaxValue : 0;
         }
         return (
             await Timelines.Segments.SeekAsync(log.Chain.Segments, log.Needs, cancellationToken) ?? log.Chain.Last

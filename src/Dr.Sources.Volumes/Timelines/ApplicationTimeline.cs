@@ -32,6 +32,9 @@ internal sealed record ApplicationTimeline(
             .Concat<Backup>(Captures.Where(capture => capture.IsUsable))
             .OrderByDescending(backup => backup.CompletedAt);
 
+    /// <summary>Of the captures that were read.</summary>
+    public IEnumerable<LogSegments> NeededLogs => Captures.SelectMany(capture => capture.NeededLogs);
+
     /// <summary>Without the points that are dated in the future, which would mask all others until their date.</summary>
     public ApplicationTimeline Until(DateTimeOffset now) =>
         this with

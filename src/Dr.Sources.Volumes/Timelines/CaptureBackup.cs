@@ -24,6 +24,10 @@ internal sealed class CaptureBackup(CaptureEntry entry) : Backup
 
     public bool HasFailed => entry.Kind == CaptureKind.Failed;
 
+    /// <inheritdoc cref="VolumeSnapshot.NeededLogs"/>
+    public IEnumerable<LogSegments> NeededLogs =>
+        Content?.AllSnapshots().SelectMany(snapshot => snapshot.NeededLogs()) ?? [];
+
     /// <summary>The value for <c>--at</c>.</summary>
     public DateTimeOffset Time => Content?.ExactTime() ?? entry.CompletedAt;
 

@@ -18,7 +18,7 @@ internal static class CaptureRetention
     {
         var recent = captures.Where(capture => (pointAt - capture.CompletedAt).TotalHours < policy.Hourly).ToList();
         var hourly = recent
-            .Where(capture => capture.Kind == CaptureKind.Scheduled)
+            .Where(capture => capture.IsScheduled)
             .DistinctBy(capture => capture.StartedAt.UtcTicks / TimeSpan.TicksPerHour);
         var manual = captures.Where(capture =>
             capture.Kind == CaptureKind.Manual

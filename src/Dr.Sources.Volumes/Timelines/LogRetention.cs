@@ -54,7 +54,7 @@ internal sealed class LogRetention(ApplicationTimeline timeline, RetentionContex
 
 internal sealed record KeptLog(StoredChain Chain)
 {
-    /// <summary>Nothing of it is needed.</summary>
+    /// <summary>Its moments are no longer offered.</summary>
     public bool IsExpired { get; init; }
 
     /// <summary>The backup from which its segments are needed; null for all of them.</summary>
@@ -66,7 +66,23 @@ internal sealed record KeptLog(StoredChain Chain)
     /// <summary>Null unless the chain needs its first capture.</summary>
     public CaptureBackup? FirstCapture { get; init; }
 
+    /// <summary>The first segment that a kept capture needs, whatever its age; null if none does.</summary>
+    public long? FirstOfCaptures { get; private init; }
+
+    /// <param name="replays">Of the kept captures.</param>
+    public KeptLog Including(IEnumerable<LogSegments> replays) =>
+        this with
+        {
+            FirstOfCaptures = replays
+                .Where(replay => (replay.Stream, replay.Chain) == (Chain.Segments.Source, Chain.Segments.Id))
+                .Min(replay => (long?)replay.First),
+        };
+
     /// <summary>A replay needs the log after the backup's position. Readers of the coverage also need the segment with its moment.</summary>
     public bool Needs(SegmentHeader segment) =>
-        !IsExpired && (From is null || LogFacts.EndOf(segment).IsAfter(From.LogEnd!) || segment.Until >= From.Moment);
+        segment.Number >= FirstOfCaptures
+        || (
+            !IsExpired
+            && (From is null || LogFacts.EndOf(segment).IsAfter(From.LogEnd!) || segment.Until >= From.Moment)
+        );
 }

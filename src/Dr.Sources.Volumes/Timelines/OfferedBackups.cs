@@ -10,6 +10,9 @@ namespace Dr.Sources.Volumes.Timelines;
 /// <param name="hasObjects">Whether the objects of a capture's moment are stored.</param>
 internal sealed class OfferedBackups(ApplicationTimeline timeline, Func<CaptureBackup, bool> hasObjects)
 {
+    /// <summary>Whether the store has a part of a log that a capture needs.</summary>
+    public Func<LogSegments, bool> HasLog { get; init; } = _ => true;
+
     /// <summary>The captures that are offered by themselves, and must therefore be read.</summary>
     public static IEnumerable<CaptureBackup> CapturesIn(ApplicationTimeline timeline)
     {
@@ -69,6 +72,7 @@ internal sealed class OfferedBackups(ApplicationTimeline timeline, Func<CaptureB
             (_, null) => "no point precedes it",
             (_, { CanBeBase: false }) => "the point before it did not pass its last check",
             _ when timeline.MayBeDamaged(capture) => "its files may be damaged or missing in the store",
+            _ when !capture.NeededLogs.All(HasLog) => "the log of its database is missing in the store",
             _ when !capture.IsOfSameCluster(start) => "the point before it is of another cluster",
             ({ PrecedesRollback: true }, _) =>
                 "the state before a rollback or a restore; use the command in its report",

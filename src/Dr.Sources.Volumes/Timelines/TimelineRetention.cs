@@ -21,6 +21,7 @@ internal sealed class TimelineRetention
         Logs = [.. _timeline.Logs.Select(new LogRetention(_timeline, context).Keep)];
         var kept = KeptCaptures().ToHashSet();
         Expired = [.. _timeline.Captures.Except(kept).Select(capture => capture.Entry)];
+        Logs = [.. Logs.Select(log => log.Including(kept.SelectMany(capture => capture.NeededLogs)))];
         var bases = kept.Where(IsOffered).SelectMany(BasesOf).ToList();
         Needs = new(
             [
@@ -189,7 +190,7 @@ internal sealed class TimelineRetention
     }
 
     private bool IsOffered(CaptureBackup capture) =>
-        capture.Entry.Kind is CaptureKind.Scheduled or CaptureKind.Manual
+        capture.Entry is { IsScheduled: true } or { Kind: CaptureKind.Manual }
         || _ended.Exists(life => life.Last == capture);
 
     /// <summary>The newest point before each time that names a capture. An interim point counts only if no other does.</summary>

@@ -1,6 +1,4 @@
 using Dr.Errors;
-using Dr.Modules.Nodes;
-using Dr.Node.Protocol;
 using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Editing;
 using Dr.Sources.Volumes.Format;
@@ -12,7 +10,7 @@ namespace Dr.Sources.Volumes.Engines.PostgreSql;
 /// A base backup by PostgreSQL's low-level API: restic reads the data files in backup mode, and then the WAL up to the moment of
 /// the namespace. The backup mode and the replication slot that keeps the WAL both end with the session.
 /// </summary>
-internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, CopySession session) : IServerCopy
+internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, CopyConnection connection) : IServerCopy
 {
     private const string Label = "backup_label";
     private const string Control = PostgreSqlEngine.Control;
@@ -25,7 +23,7 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
     private (WalRange Wal, byte[] Label, byte[] Control)? _stopped;
     private long _mark;
     private bool _sharesClaim;
-    private List<DatabaseTrait> _traits = [];
+    private List<DatabaseTrait>? _traits;
 
     public DatabaseServer Server => login.Server;
 
@@ -45,21 +43,16 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
         CancellationToken cancellationToken
     )
     {
-        var process = login.Server.Process;
-        var wal = login.Server.Parts["pg_wal"];
-
-        // The slot keeps WAL, so the session ends if that fills the disk.
-        var space = new ReserveSpace(process.Key, wal.Seen, Needed: 0) { IsNodeDisk = wal.Volume.Path is not null };
-        var session = await CopySession.StartAsync(node, space, process.Enter(PostgreSqlLogin.Psql), cancellationToken);
+        var connection = await CopyConnection.OpenAsync(login, node, cancellationToken);
         try
         {
-            var copy = new PostgreSqlCopy(login, node, session);
+            var copy = new PostgreSqlCopy(login, node, connection);
             await copy.BeginAsync(cancellationToken);
             return copy;
         }
         catch
         {
-            await session.DisposeAsync();
+            await connection.DisposeAsync();
             throw;
         }
     }
@@ -84,12 +77,11 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
         );
     }
 
-    // With synchronous_commit off, a commit is acknowledged before it is written.
     public async Task<bool> MarkAsync(CancellationToken cancellationToken)
     {
         _mark = IsReplica
             ? await PositionAsync("replay", cancellationToken)
-            : Number((await RowAsync("SELECT pg_current_wal_insert_lsn() - '0/0'", cancellationToken))[0]);
+            : await connection.ReadPositionAsync(cancellationToken);
         return true;
     }
 
@@ -142,7 +134,7 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
         await global.WriteAsync(Control, control, stored, names[0], cancellationToken);
         var slots = await QueryAsync(CopyStatements.PermanentSlots, cancellationToken);
         await KeepSlotsAsync(await data.OpenAsync("pg_replslot", cancellationToken), slots, cancellationToken);
-        _traits = (await QueryAsync(CopyStatements.Traits, cancellationToken)).ConvertAll(Enum.Parse<DatabaseTrait>);
+        _traits = await connection.ReadTraitsAsync(cancellationToken);
         _sharesClaim = await OtherFiles.ExistAsync(Server, editors, cancellationToken);
     }
 
@@ -153,10 +145,10 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
             {
                 LogEnd = IsReplica || member.Role != MemberRole.Primary ? null : Range.End,
                 SharesClaim = _sharesClaim,
-                Traits = _traits.Count == 0 ? null : _traits,
+                Traits = _traits,
             };
 
-    public ValueTask DisposeAsync() => session.DisposeAsync();
+    public ValueTask DisposeAsync() => connection.DisposeAsync();
 
     private async Task FlushAsync(CancellationToken cancellationToken) =>
         await QueryAsync(
@@ -184,12 +176,15 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
         CancellationToken cancellationToken
     )
     {
-        var stored = await editor.OpenAsync(await session.StoreAsync(names, cancellationToken), cancellationToken);
+        var stored = await editor.OpenAsync(
+            await connection.Session.StoreAsync(names, cancellationToken),
+            cancellationToken
+        );
 
         // Each recovery then ends at the moment, with or without Dr.
         foreach (var name in names.Where(Range.EndsIn).Where(stored.Has))
         {
-            var cut = await session.StoreUntilAsync(name, Range.End % _segmentSize, cancellationToken);
+            var cut = await connection.Session.StoreUntilAsync(name, Range.End % _segmentSize, cancellationToken);
             await stored.TakeContentAsync(
                 name,
                 await editor.OpenAsync(cut, cancellationToken),
@@ -236,11 +231,6 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
 
     private async Task BeginAsync(CancellationToken cancellationToken)
     {
-        await session.WriteLineAsync(login.Variables, cancellationToken);
-        await QueryAsync(
-            "SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('idle_session_timeout', 'transaction_timeout')",
-            cancellationToken
-        );
         await QueryAsync(
             $"SELECT pg_create_physical_replication_slot({CopyStatements.Slot}, true, true)",
             cancellationToken
@@ -281,5 +271,5 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, Co
         (await QueryAsync(query, cancellationToken))[0].Split('|');
 
     private Task<List<string>> QueryAsync(string query, CancellationToken cancellationToken) =>
-        session.ExchangeAsync($"{query};\n\\echo {NodeSession.EndOfAnswer}", cancellationToken);
+        connection.QueryAsync(query, cancellationToken);
 }

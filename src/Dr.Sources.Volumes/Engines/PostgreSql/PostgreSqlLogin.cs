@@ -124,6 +124,9 @@ internal sealed partial class PostgreSqlLogin(DatabaseServer server, string vari
     public async Task<IServerCopy?> StartAsync(SessionHost node, CancellationToken cancellationToken) =>
         await PostgreSqlCopy.StartAsync(this, node, cancellationToken);
 
+    public async Task<IServerCopy> StartMarkAsync(SessionHost node, CancellationToken cancellationToken) =>
+        new PostgreSqlMark(this, await CopyConnection.OpenAsync(this, node, cancellationToken));
+
     private static PostgreSqlLogin Checked(PostgreSqlLogin login, string level) =>
         login.MajorVersion < Oldest || level == "minimal" || !login.Server.Parts.ContainsKey("pg_wal")
             ? throw new SourceUnavailableException(

@@ -61,6 +61,7 @@ internal sealed class WalScanner(WalLayout layout, LogWriter log, EventFinder ev
         if (last?.Kind == WalKind.Switch)
         {
             open.SkipTo(layout.SegmentEnd(open.Position - 1));
+            open.IsUrgent = true;
             Rewind();
         }
 
