@@ -26,7 +26,7 @@ public sealed class ListingTests : IAsyncLifetime
         Assert.Equal(["a b/ü/marker", "bad\uFFFD", "line\nbreak"], samples.Select(sample => sample.Path));
         Assert.Equal("17\n"u8.ToArray(), samples[0].Head);
         Assert.Equal(5, listing.Files);
-        Assert.Equal([".skipped-1"], listing.Skipped);
+        Assert.Equal([".skipped-1", "sub/.skipped-2"], listing.Skipped);
         Assert.Null(listing.Changed);
     }
 
