@@ -54,7 +54,17 @@ internal sealed class LoggedCopy(
     )
     {
         await mark.FinishAsync(editors, cancellationToken);
-        foreach (var (volume, prefix) in Owned)
+        // A directory that is merged twice would be stored again, with all that is below it.
+        var outermost = Owned
+            .Distinct()
+            .Where(inner =>
+                !Owned.Any(outer =>
+                    outer != inner
+                    && outer.Volume == inner.Volume
+                    && inner.Prefix.StartsWith(outer.Prefix, StringComparison.Ordinal)
+                )
+            );
+        foreach (var (volume, prefix) in outermost)
         {
             var start = prefix.LastIndexOf('/') + 1;
             await editors[volume].TakeAsync(snapshots[volume], prefix[..start], prefix[start..], cancellationToken);
