@@ -113,13 +113,14 @@ internal sealed class RunCopies : IProgress<RunEvent>, IAsyncDisposable
         var copy = new HostCopy(_hosts[entry.Name], entry, _plan, _planLine, _folder);
         try
         {
-            while (!_ended)
+            // A short run may have ended before this task starts.
+            do
             {
                 await changed.WaitAsync(s_beat, _farewell.Token);
                 while (changed.Wait(0, CancellationToken.None)) { }
 
                 await WriteAsync(copy, _farewell.Token);
-            }
+            } while (!_ended);
         }
         catch (OperationCanceledException)
         {
