@@ -3,7 +3,6 @@ using Dr.Errors;
 using Dr.Infrastructure.FileSystem;
 using Dr.Json;
 using Dr.Modules.Restores;
-using Dr.Pipelines;
 using Dr.Pipelines.Age;
 using Dr.Segments;
 using Dr.Sources.Volumes.Format;
@@ -28,17 +27,17 @@ internal sealed class StoredLogs(SegmentReader segments, IReadOnlyList<Identity>
             scratch
         );
 
-    /// <summary>Verifies the headers from a backup on, until one covers a time.</summary>
+    /// <summary>Finds the segments from a backup on, until one covers a time.</summary>
     /// <param name="time">Null for the end of the chain.</param>
-    /// <returns>The intact ones, and the damage at which they end.</returns>
-    public async Task<(List<SegmentHeader> Path, IntegrityException? Damage)> ReadPathAsync(
+    /// <returns>Those before the first known damage, and that damage. The path is null if there are none.</returns>
+    public async Task<(LogPath? Path, IntegrityException? Damage)> ReadPathAsync(
         StoredChain chain,
         LogPlace from,
         DateTimeOffset? time,
         CancellationToken cancellationToken
     )
     {
-        var path = new List<SegmentHeader>();
+        var intact = new List<SegmentHeader>();
         try
         {
             var first = await chain.SeekAsync(segments, from, cancellationToken) ?? chain.Last;
@@ -47,37 +46,45 @@ internal sealed class StoredLogs(SegmentReader segments, IReadOnlyList<Identity>
                 first = await segments.ReadAsync(chain.Segments, first.Number - 1, cancellationToken);
             }
 
+            if (
+                await FindLastAsync(chain, time, cancellationToken) is { } last
+                && await LogPath.ListAsync(segments, first, last, cancellationToken) is { } listed
+            )
+            {
+                return (listed, null);
+            }
+
             var expected = chain.Segments with { Numbers = [chain.Last.Number + (chain.IsCutOff ? 1 : 0)] };
             await foreach (var header in segments.ReadOnAsync(expected, first, cancellationToken))
             {
-                path.Add(header);
+                intact.Add(header);
                 if (header.Until >= time)
                 {
                     break;
                 }
             }
 
-            return (path, null);
+            return (new(segments, intact), null);
         }
         catch (IntegrityException damage)
         {
-            return (path, damage);
+            return (intact.Count == 0 ? null : new(segments, intact), damage);
         }
     }
 
-    /// <param name="path">See <see cref="ReadPathAsync"/>.</param>
     /// <returns>Null if no transaction was committed between the backup and that time.</returns>
     /// <exception cref="KeyException">No identity opens a segment.</exception>
     public async Task<LogReplay?> PlanAsync(
-        List<SegmentHeader> path,
+        LogPath path,
         LogPlace from,
         DateTimeOffset? time,
         CancellationToken cancellationToken
     )
     {
-        _data.RefuseClosed(path);
-        var to = path is [.., var end] ? LogFacts.Of(end).LastCommit?.End : null;
-        if (path.Find(header => LogFacts.Of(header).LastCommit?.Time > time) is { } later)
+        var to = LogFacts.Of(path.Last).LastCommit?.End;
+        var later = await FindCommitAfterAsync(path, time, cancellationToken);
+        _data.RefuseClosed([.. path.Known]);
+        if (later is not null)
         {
             to = (await ReadNotesAsync(later, cancellationToken))?.EndAt(time!.Value, LogFacts.Of(later).Timeline);
         }
@@ -87,10 +94,10 @@ internal sealed class StoredLogs(SegmentReader segments, IReadOnlyList<Identity>
             return null;
         }
 
-        var last = path.First(header => !to.IsAfter(LogFacts.EndOf(header)));
+        var last = (await path.FindAsync(header => !to.IsAfter(LogFacts.EndOf(header)), cancellationToken))!;
         var facts = LogFacts.Of(last);
         return new(
-            new(last.Source, last.Chain, path[0].Number, last.Number, last.OwnDigest),
+            new(last.Source, last.Chain, path.First.Number, last.Number, last.OwnDigest),
             from,
             to,
             [.. facts.Branches.Where(branch => branch.Timeline > from.Timeline)],
@@ -98,27 +105,26 @@ internal sealed class StoredLogs(SegmentReader segments, IReadOnlyList<Identity>
         );
     }
 
-    /// <summary>Verifies the headers of a replay that a backup has recorded.</summary>
+    /// <summary>Checks that the store has the segments of a replay that a backup has recorded.</summary>
     /// <exception cref="KeyException">No identity opens a segment.</exception>
     public async Task VerifyAsync(LogReplay replay, CancellationToken cancellationToken)
     {
         var (stream, id, first, last, _) = replay.Segments;
         var chain = new SegmentChain(stream, id, [last]);
         var start = await segments.ReadAsync(chain, first, cancellationToken);
-        _data.RefuseClosed(await segments.ReadOnAsync(chain, start, cancellationToken).ToListAsync(cancellationToken));
+        var end = await segments.ReadAsync(chain, last, cancellationToken);
+        var headers =
+            (await LogPath.ListAsync(segments, start, end, cancellationToken))?.Known
+            ?? await segments.ReadOnAsync(chain, start, cancellationToken).ToListAsync(cancellationToken);
+        _data.RefuseClosed([.. headers]);
     }
 
     /// <summary>The number of commits that a chain has by a time, as <see cref="LogFacts.Commits"/> counts them.</summary>
-    /// <param name="path">See <see cref="ReadPathAsync"/>. It is not empty.</param>
-    public async Task<long> CountAsync(
-        List<SegmentHeader> path,
-        DateTimeOffset time,
-        CancellationToken cancellationToken
-    )
+    public async Task<long> CountAsync(LogPath path, DateTimeOffset time, CancellationToken cancellationToken)
     {
-        var later = path.Find(header => LogFacts.Of(header).LastCommit?.Time > time);
+        var later = await FindCommitAfterAsync(path, time, cancellationToken);
         var notes = later is null ? null : await ReadNotesAsync(later, cancellationToken);
-        return notes?.CountAt(time) ?? LogFacts.Of(later ?? path[^1]).Commits;
+        return notes?.CountAt(time) ?? LogFacts.Of(later ?? path.Last).Commits;
     }
 
     /// <returns>Null if the segment has no data.</returns>
@@ -166,18 +172,25 @@ internal sealed class StoredLogs(SegmentReader segments, IReadOnlyList<Identity>
             }
         }
     }
-}
 
-/// <summary>A replay, and the store that has its bytes.</summary>
-internal sealed record LogInput(StoredLogs Logs, LogReplay Replay)
-{
-    /// <summary>Sees the bytes as they arrive; null for none.</summary>
-    public ITap? Tap { get; init; }
+    private static Task<SegmentHeader?> FindCommitAfterAsync(
+        LogPath path,
+        DateTimeOffset? time,
+        CancellationToken cancellationToken
+    ) => path.FindAsync(header => LogFacts.Of(header).LastCommit?.Time > time, cancellationToken);
 
-    /// <inheritdoc cref="StoredLogs.WriteAsync"/>
-    public async Task WriteAsync(Stream output, CancellationToken cancellationToken)
+    /// <returns>Null if the time is in the damaged end of the chain.</returns>
+    private async Task<SegmentHeader?> FindLastAsync(
+        StoredChain chain,
+        DateTimeOffset? time,
+        CancellationToken cancellationToken
+    )
     {
-        await using var observed = Tap is null ? null : new TapStream(output, Tap);
-        await Logs.WriteAsync(Replay, observed ?? output, cancellationToken);
+        if (chain.Last.Until >= time)
+        {
+            return await segments.SeekAsync(chain.Segments, header => header.Until >= time, cancellationToken);
+        }
+
+        return chain.IsCutOff ? null : chain.Last;
     }
 }

@@ -113,7 +113,7 @@ internal sealed class LogProof(
         var start = chain.BaseIn(snapshots)!;
         var (path, damage) = await _logs.ReadPathAsync(chain, start.LogEnd!, null, cancellationToken);
         if (
-            await _logs.PlanAsync(damage is null ? path : throw damage, start.LogEnd!, null, cancellationToken)
+            await _logs.PlanAsync(damage is null ? path! : throw damage, start.LogEnd!, null, cancellationToken)
             is not { } replay
         )
         {

@@ -28,6 +28,9 @@ internal sealed class DatabaseRecovery(
     /// <summary>By database: why it is restored as it is.</summary>
     private readonly Dictionary<string, string> _failures = [];
 
+    /// <summary>Null if the volumes get whole copies, whose logs are read only for the replay.</summary>
+    public PrefetchedLogs? Prefetched { get; init; }
+
     private bool IsInPlace =>
         volumes.Values.Any(volume => context.Plan.RequiredVolumes.IsInPlace(volume.Files.Snapshot));
 
@@ -183,6 +186,7 @@ internal sealed class DatabaseRecovery(
             ? new LogInput(StoredLogs.Of(source, context.Folder), replay)
             {
                 Tap = volumes[database.First.Name].Node.Reads,
+                Prefetched = Prefetched,
             }
             : null;
         var recovered = await RecoveryOf(database)

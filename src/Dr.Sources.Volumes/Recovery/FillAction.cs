@@ -110,7 +110,7 @@ internal sealed class FillAction(
             group new ClaimFill(client, context, fill, (staging, transfers[fill.Snapshot])) by volumes.UnitOf(
                 fill.Snapshot.Name
             ) into claims
-            select new UnitFill([.. claims], engines, source, context, tools.Clock),
+            select new UnitFill([.. claims], engines, source, staging.Logs, context, tools.Clock),
         ];
     }
 

@@ -141,7 +141,9 @@ internal sealed class LogPlanner
         var newest = chains.FindLast(chain => !(chain.Facts.Since > Time))!;
         var own = chains.FindLast(chain => chain.Facts.Since <= first.Moment);
         var start = own?.Until >= first.Moment ? await FindBaseAsync(own, group, cancellationToken) : null;
-        var log = start is null ? new(first.Moment, null, null) : await ReplayAsync(own!, start, cancellationToken);
+        var log = start is null
+            ? new(first.Moment, null, null)
+            : await new ChainPlanner(_logs, Time, IsOptional).PlanAsync(own!, start, cancellationToken);
         var hasNoBase = own != newest || (start is null && newest.Until >= first.Moment);
         log = log with
         {
@@ -240,42 +242,6 @@ internal sealed class LogPlanner
         }
 
         return null;
-    }
-
-    private async Task<PlannedLog> ReplayAsync(
-        StoredChain chain,
-        StoredServer start,
-        CancellationToken cancellationToken
-    )
-    {
-        var (path, damage) = await _logs.ReadPathAsync(chain, start.LogEnd!, Time, cancellationToken);
-        var until = damage is null ? chain.Until : path.Select(header => header.Until).Append(start.Moment).Max();
-        if (damage is not null && !IsOptional)
-        {
-            throw new IntegrityException(
-                $"cannot restore {chain.Last.Subject}: {damage.Message}",
-                $"restore a moment up to {RestoreMoment.Text(until)}, or one after its next backup",
-                damage
-            );
-        }
-
-        var time = Time;
-        var shortfall = damage?.Message;
-        if (path.Select(header => header.Inexact).FirstOrDefault(range => range?.Contains(Time) == true) is { } inexact)
-        {
-            time = inexact.Since.AddMilliseconds(-1);
-            shortfall =
-                $"its state is not certain until {RestoreMoment.Text(inexact.Until.AddMilliseconds(1))}, during a failover, a step of its clock or the drop of a database";
-        }
-
-        var reached = time < until ? time.Value : until;
-        var changes = path.Select(header => LogFacts.Of(header).Settings?.Changed);
-        return new(reached, shortfall, await _logs.PlanAsync(path, start.LogEnd!, time, cancellationToken))
-        {
-            LaterCommits =
-                path.Count == 0 ? 0 : chain.Facts.Commits - await _logs.CountAsync(path, reached, cancellationToken),
-            HasOlderSettings = changes.Any(change => change?.Until > start.Moment && change.Since < reached),
-        };
     }
 
     private DrException NotCovered(StoredChain chain, PlannedLog log, List<StoredChain> chains)

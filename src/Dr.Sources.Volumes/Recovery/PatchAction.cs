@@ -76,7 +76,7 @@ internal sealed class PatchAction(
         async Task PatchAsync(List<(StagedVolume Volume, StageResult Result)> unit, CancellationToken stop)
         {
             var volumes = unit.ToDictionary(each => each.Volume.Files.Snapshot.Name, each => each.Volume);
-            var recovery = new DatabaseRecovery(engines, source, context, volumes, clock);
+            var recovery = new DatabaseRecovery(engines, source, context, volumes, clock) { Prefetched = staging.Logs };
             await (
                 unit.Exists(each => each.Result.Patch is not null)
                     ? recovery.NoteReplacedAsync(stop)

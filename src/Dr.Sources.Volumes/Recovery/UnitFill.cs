@@ -2,6 +2,7 @@ using Dr.Errors;
 using Dr.Modules.Restores;
 using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Databases;
+using Dr.Sources.Volumes.Logs;
 
 namespace Dr.Sources.Volumes.Recovery;
 
@@ -10,6 +11,7 @@ internal sealed class UnitFill(
     IReadOnlyList<ClaimFill> claims,
     EngineCatalog engines,
     RestoreSource.FromPoint source,
+    PrefetchedLogs prefetched,
     StepContext context,
     TimeProvider clock
 )
@@ -37,7 +39,7 @@ internal sealed class UnitFill(
                 .Where(claim => claim.Staged is not null)
                 .ToDictionary(claim => claim.Fill.Snapshot.Name, claim => claim.Staged!);
             var placed = claims.Where(claim => claim.IsPlaced).Select(claim => claim.Fill.Snapshot.Name);
-            var recovery = new DatabaseRecovery(engines, source, context, staged, clock);
+            var recovery = new DatabaseRecovery(engines, source, context, staged, clock) { Prefetched = prefetched };
             await PatchAsync(recovery, cancellationToken);
             Databases = await recovery.RunAsync([.. placed], cancellationToken);
             if (onlyStages)

@@ -18,7 +18,8 @@ namespace Dr.Sources.Volumes.Recovery;
 internal sealed class VolumeStaging(VolumeTools tools, RestoreSource.FromPoint source)
 {
     private readonly ConcurrentDictionary<string, SnapshotReaders> _readers = new();
-    private readonly ConcurrentDictionary<string, bool> _readLogs = new();
+
+    public PrefetchedLogs Logs { get; } = new();
 
     /// <summary>While the application runs: stages as much of the difference as fits, and verifies the rest in the store.</summary>
     /// <returns>False if the present files were not backed up, or if the application has been stopped.</returns>
@@ -203,10 +204,14 @@ internal sealed class VolumeStaging(VolumeTools tools, RestoreSource.FromPoint s
         var databases = context.Plan.RequiredVolumes.Databases.Where(database => database.First.Name == snapshot.Name);
         foreach (var database in databases)
         {
-            if (database.Log is { Replay: { } replay, IsOptional: false } && !_readLogs.ContainsKey(database.Name))
+            if (database.Log is { Replay: { } replay, IsOptional: false })
             {
-                await StoredLogs.Of(source, context.Folder).WriteAsync(replay, Stream.Null, cancellationToken);
-                _readLogs[database.Name] = true;
+                await Logs.VerifyAsync(
+                    StoredLogs.Of(source, context.Folder),
+                    replay,
+                    context.Folder,
+                    cancellationToken
+                );
             }
         }
     }
