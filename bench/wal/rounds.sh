@@ -5,6 +5,8 @@
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 # shellcheck source=bench/site/servers.sh
 source "$DR_ROOT/bench/site/servers.sh"
+# shellcheck source=bench/wal/hourly.sh
+source "$DR_ROOT/bench/wal/hourly.sh"
 
 DATA=/mnt/nodes/1/db1/pg
 LOAD_SECONDS=20
@@ -26,6 +28,10 @@ create_site() {
   mount -t tmpfs none /dev/shm
   echo 'postgres:*:5432:5432::/mnt/postgres:/bin/sh' >>passwd
   chmod 644 passwd
+  if [ "$PART" = hourly ]; then
+    cp -a "$DR_CACHE/pgbackrest" .
+    PATH="/mnt/pgbackrest:$PATH"
+  fi
   cp -a home postgres
   chown -R 5432:5432 postgres
   mkdir nodes store
@@ -42,7 +48,7 @@ create_site() {
   start_cluster
   configure
   sed -i 's/^    schedule: .*/    continuous: {databases: true}\n    schedule: {backup: never, proof: never, prune: never, drill: never, check: never}/' dr.yaml
-  [ "$PART" = memory ] || sed -i 's/^store: .*/store: {file: {directory: store}}/' dr.yaml
+  [[ $PART =~ memory|requests ]] || sed -i 's/^store: .*/store: {file: {directory: store}}/' dr.yaml
 }
 
 is_stored_until() {
@@ -140,15 +146,20 @@ backrest() { run as_postgres pgbackrest --config="/mnt/postgres/$1.conf" --stanz
 with_dr() { dr-restore run latest --at "$moment" --inventory inventory.yaml --only volumes --select namespace/app1 --yes >"$RESULTS/restore.log" 2>&1; }
 with_pgbackrest() { backrest remote restore --type=time --target="${moment/T/ }" --target-action=promote; }
 
-# Each time ends when the server takes writes. The restored servers do not archive.
-measure_restore() {
-  local round turn contender started position digest contenders=(with_dr with_pgbackrest)
+# One database of 2 GiB, whose WAL pgBackRest archives.
+create_archiving_site() {
   create_site 1 'archive_mode = on' 'synchronous_commit = off' \
     "archive_command = '[ ! -e /mnt/archiving ] || pgbackrest --config=/mnt/postgres/local.conf --stanza=bench archive-push %p'"
   run pgbench -i -q -I dtGvp -s 137
   configure_pgbackrest
   backrest local stanza-create
   touch archiving
+}
+
+# Each time ends when the server takes writes. The restored servers do not archive.
+measure_restore() {
+  local round turn contender started position digest contenders=(with_dr with_pgbackrest)
+  create_archiving_site
   start_dr
   backrest local backup
   position="$(sql 'SELECT pg_current_wal_lsn()')"
