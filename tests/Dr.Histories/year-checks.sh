@@ -26,6 +26,12 @@ is_covered() { dr-restore list --json | jq -e --arg time "$1" 'any(.covered[]; .
 
 is_idle() { curl -fsS -H "Authorization: Bearer $(<page.token)" http://127.0.0.1:8420/api/v1/clusters/site | jq -e '.running == []'; }
 
+# has_hourly_capture TIME: whether a capture of the shop has begun since then, and has ended.
+has_hourly_capture() { [[ $(find primary/site/volumes/captures/points/shop -name '*.jsonl' | cut -d _ -f 2 | sort | tail -n 1) > $1 ]]; }
+
+# is_logged TIME: whether the capture of the shop with that moment relies on the log of its database.
+is_logged() { grep -qF "\"moment\":\"${1:0:19}" primary/site/volumes/captures/points/shop/*_logged_*; }
+
 # has_ended_night TIME: prints the newest point, if it is not older, awaits no namespace, and its proof and the prune have ended.
 has_ended_night() {
   local point

@@ -46,6 +46,7 @@ public sealed class ConfigurationTextTests
         var read = DrConfiguration.Parse($"{text}", "/nowhere/dr.yaml", _ => null);
 
         var options = read.Clusters[0];
+        Assert.Equal(("0 * * * *", true), (options.Schedule.Volumes?.Text, options.Schedule.PacesVolumes));
         Assert.Equal(
             ("points", "site/a", true),
             (

@@ -7,6 +7,7 @@ namespace Dr.Application.Configuration;
 internal static class ScheduleBinding
 {
     private const string Never = "never";
+    private const string Auto = "auto";
     private const string AfterBackup = "afterBackup";
     private const string AfterProof = "afterProof";
 
@@ -14,7 +15,8 @@ internal static class ScheduleBinding
         new()
         {
             Backup = section.Optional("backup", Cron, defaults.Backup),
-            Volumes = section.Optional("volumes", Cron, defaults.Volumes),
+            Volumes = section.Optional("volumes", Volumes, defaults.Volumes),
+            PacesVolumes = section.Optional("volumes", text => text == Auto, defaults.PacesVolumes),
             Proof = section.Optional("proof", Proof, defaults.Proof),
             ProofAfterBackup = section.Optional("proof", text => text == AfterBackup, defaults.ProofAfterBackup),
             Prune = section.Optional("prune", Prune, defaults.Prune),
@@ -29,6 +31,8 @@ internal static class ScheduleBinding
         };
 
     private static CronText? Cron(string text) => text == Never ? null : CronText.Parse(text);
+
+    private static CronText? Volumes(string text) => Cron(text == Auto ? "@hourly" : text);
 
     private static CronText? Proof(string text) => text == AfterBackup ? null : Cron(text);
 

@@ -32,6 +32,9 @@ public sealed record ApplicationStatus(
     /// <summary>From the start of a rebuild until it has its data; null if that was not measured.</summary>
     public double? RestoreSeconds { get; private init; }
 
+    /// <inheritdoc cref="StoredApplication.Interval"/>
+    public BackupInterval? Interval { get; private init; }
+
     /// <summary>Those that were run on this machine, newest first.</summary>
     public IReadOnlyList<RollbackRecord> Rollbacks { get; private init; } = [];
 
@@ -79,6 +82,7 @@ public sealed record ApplicationStatus(
                 // Null sorts first.
                 ProvenAt = proofs.Order().First(),
                 RestoreSeconds = seen.Prediction?.SecondsOf(stored.Name),
+                Interval = stored.Interval,
                 Rollbacks = [.. seen.Rollbacks.Where(rollback => rollback.Application == stored.Name)],
             };
             var (state, problem) = status.Evaluate(now, seen.Objective.RecoveryPoint, stored.ProvenAt);

@@ -34,7 +34,7 @@ internal static class ApplicationStatusText
                 application.DescribeLoss(now, HumanText.Rough),
                 ProvenOf(application, now),
                 RestoreOf(application),
-                StateOf(application)
+                StateOf(application) + (application.Interval is { } interval ? $"; {interval}" : "")
             );
         }
 
@@ -76,6 +76,11 @@ internal static class ApplicationStatusText
             ("proven", ProvenOf(application, now)),
             ("restore time", RestoreOf(application))
         );
+        if (application.Interval is { } interval)
+        {
+            console.WriteLine($"It is {interval} instead of hourly, because {interval.Reason}.");
+        }
+
         console.Findings(application.Findings);
         var databases = application
             .Databases.OrderBy(database => database.Failure is null)

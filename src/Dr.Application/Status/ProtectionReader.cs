@@ -43,6 +43,7 @@ public sealed class ProtectionReader(
             var query = new OverviewQuery(listing, cluster.Retention, seen.At)
             {
                 CanOpen = entry => reach.CanOpen(entry.Point, _data.Name),
+                IsPaced = cluster.Schedule.PacesVolumes,
             };
             seen = WithApplications(seen, await TimelinesIn(catalog).ReadOverviewAsync(query, cancellationToken));
         }

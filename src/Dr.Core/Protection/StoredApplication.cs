@@ -24,6 +24,15 @@ public sealed record StoredApplication(
 
     /// <summary>The same for its newest complete backup that is proven.</summary>
     public DateTimeOffset ProvenAsOf { get; init; }
+
+    /// <summary>Null unless the hourly schedule backs it up less often.</summary>
+    public BackupInterval? Interval { get; init; }
+}
+
+/// <param name="Reason">What makes its backups expensive.</param>
+public sealed record BackupInterval(int Hours, string Reason)
+{
+    public override string ToString() => $"backed up every {Hours} h";
 }
 
 /// <param name="Name"><c>NAMESPACE/CLAIM</c>.</param>

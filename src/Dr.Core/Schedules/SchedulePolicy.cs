@@ -16,6 +16,9 @@ public sealed record SchedulePolicy
     /// <summary>Further backups of the files on volumes. Null: only with each backup.</summary>
     public CronText? Volumes { get; init; }
 
+    /// <summary>Whether an application skips some of those times if its backups are expensive.</summary>
+    public bool PacesVolumes { get; init; }
+
     /// <summary>Null: never, or after each backup.</summary>
     public CronText? Proof { get; init; }
 

@@ -67,6 +67,9 @@ public sealed record OverviewQuery(CatalogListing Listing, RetentionPolicy Polic
 {
     /// <summary>Whether a restore can start from a point, as far as its control plane and its keys are concerned.</summary>
     public Func<CatalogEntry, bool> CanOpen { get; init; } = _ => true;
+
+    /// <inheritdoc cref="Schedules.SchedulePolicy.PacesVolumes"/>
+    public bool IsPaced { get; init; }
 }
 
 /// <param name="Kept">The claims that are gone, newest first.</param>

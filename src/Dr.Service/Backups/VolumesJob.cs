@@ -37,8 +37,13 @@ internal sealed class VolumesJob(DrConfiguration configuration, ProgramEnvironme
     )
     {
         using var composition = new BackupComposition(configuration, cluster, environment, _store.Value);
-        var spaces = await BackupsOf(cluster).ListAsync(composition.ContextOf(progress), cancellationToken);
-        var queued = spaces.Count(space => queue.Add(new JobItem(cluster.Name, Kind, dueAt, space)));
+        var context = composition.ContextOf(progress);
+        var spaces = await BackupsOf(cluster).ListAsync(context, cancellationToken);
+        var skipped =
+            cluster.Schedule.PacesVolumes && CopiedSince(cluster, dueAt) is not null
+                ? await CaptureLog.Of(context.RequiredStorage).ListNotDueAsync(dueAt, cancellationToken)
+                : [];
+        var queued = spaces.Except(skipped).Count(space => queue.Add(new JobItem(cluster.Name, Kind, dueAt, space)));
         return new JobResult(null, $"{queued} of {HumanText.Count(spaces.Count, "namespace")} queued");
     }
 

@@ -28,12 +28,15 @@ internal static class ApplicationPage
             why = $"its newest backup: {problem}";
         }
 
+        var interval = application.Interval is { } slower
+            ? $"<dd>{slower.ToString()}, because {slower.Reason}</dd>"
+            : Html.None;
         return $"""
             <header class="head"><h1>{application.Name}</h1>{HealthMark.Of(health)}</header>
             <p class="small">A namespace of <a href="/clusters/{cluster}#applications">{cluster}</a></p>
             {(why is null ? Html.None : $"""<p class="why">{why}</p>""")}
             <dl class="facts">
-            <div><dt>Loss now</dt><dd>{application.DescribeLoss(now, HumanText.Rough)}</dd></div>
+            <div><dt>Loss now</dt><dd>{application.DescribeLoss(now, HumanText.Rough)}</dd>{interval}</div>
             <div><dt>Last proven</dt><dd>{ApplicationTable.Proven(application, now)}</dd></div>
             <div><dt>Restore time</dt><dd>{ApplicationTable.RestoreTime(application)}</dd><dd>in a rebuild</dd></div>
             <div><dt>Size</dt><dd>{HumanText.Size(application.Bytes)}</dd></div>

@@ -72,11 +72,12 @@ internal static class ApplicationTable
             .Databases.Select(database => database.Engine)
             .Distinct()
             .Prepend(HumanText.Count(application.Claims.Count, "claim"));
+        var interval = application.Interval is { } slower ? $"""<p class="small">{slower.ToString()}</p>""" : Html.None;
         return $"""
             <tr><th scope="row">{Link(cluster, application)}<p class="small">{string.Join(", ", contents)}</p></th>
             <td>{HealthMark.Of(cluster.HealthOf(application))}<p class="small">{application.Problem ?? ""}</p></td>
             <td class="number">{HumanText.Size(application.Bytes)}</td>
-            <td>{application.DescribeLoss(cluster.At, HumanText.Rough)}</td>
+            <td>{application.DescribeLoss(cluster.At, HumanText.Rough)}{interval}</td>
             <td>{Proven(application, cluster.At)}</td><td class="number">{RestoreTime(application)}</td></tr>
             """;
     }

@@ -42,11 +42,14 @@ public sealed record ChartConfiguration(
         }
 
         var own = Discover(cluster);
+        // At the top level, it yields to the user's schedule in either place.
+        own.Remove("schedule", out var schedule);
         Merge(own, values.ListAt("clusters").FirstOrDefault() as JsonObject ?? []);
         values["clusters"] = new JsonArray(own);
         var root = new JsonObject
         {
             [HelmRelease.Key] = $"{Release}",
+            ["schedule"] = schedule,
             ["signing"] = new JsonObject
             {
                 ["trusted"] = new JsonArray([.. Trusted.Select(name => JsonValue.Create($"keys/{name}"))]),

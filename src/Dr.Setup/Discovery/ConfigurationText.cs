@@ -46,6 +46,9 @@ internal sealed record ConfigurationText(
                   types: all
                   readerKubeconfig: {ReaderKubeconfig}    # for claims that no pod mounts; null starts no pod
                   ssh: {Login}
+
+                # Volumes are also backed up every hour, or less often if that is expensive: docs/reference/schedule.md
+                schedule: {"{volumes: auto}"}
             {Continuous}
                 # Who can open the recovery points.
                 recipients:

@@ -46,6 +46,7 @@ internal sealed class ApplicationRow(ApplicationTimeline timeline, OverviewQuery
             ProvenAt = isProven ? proven!.ProvenAt : null,
             CompleteAsOf = AsOf(backup => backup.IsUsable),
             ProvenAsOf = AsOf(backup => backup is PointBackup { IsProven: true }),
+            Interval = FindInterval(),
         };
     }
 
@@ -93,6 +94,11 @@ internal sealed class ApplicationRow(ApplicationTimeline timeline, OverviewQuery
             }
         }
     }
+
+    private BackupInterval? FindInterval() =>
+        query.IsPaced && timeline.Captures is [{ Content.Pace: { Hours: > 1 } pace }, ..]
+            ? new(pace.Hours, pace.DescribeCost())
+            : null;
 
     private string Explain(EndedLife life) =>
         life switch

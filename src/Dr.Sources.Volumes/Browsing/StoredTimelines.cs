@@ -56,7 +56,9 @@ internal sealed class StoredTimelines(
         var timelines = await Reader(null)
             .ReadAsync(
                 query.Listing,
-                timeline => ForEndedLives(timeline.Until(query.Now), retention),
+                timeline =>
+                    ForEndedLives(timeline.Until(query.Now), retention)
+                        .Concat(timeline.Captures.Take(query.IsPaced ? 1 : 0)),
                 cancellationToken
             );
         return Overview(timelines, query, engines);

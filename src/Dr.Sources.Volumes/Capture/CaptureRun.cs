@@ -24,6 +24,7 @@ internal sealed class CaptureRun(
     private readonly SourceStorage _storage = context.RequiredStorage;
     private readonly DateTimeOffset _startedAt = context.Clock.GetUtcNow();
     private readonly List<CapturedVolume> _carried = [];
+    private CapturePace? _lastPace;
 
     /// <exception cref="DrException">Nothing was committed.</exception>
     public async Task<NamespaceCapture> RunAsync(VolumeSite site, CancellationToken cancellationToken)
@@ -31,6 +32,7 @@ internal sealed class CaptureRun(
         var last = earlier is [var newest, ..]
             ? await CaptureLog.Of(_storage).FindAsync(newest, cancellationToken)
             : null;
+        _lastPace = last?.Pace;
         var survey = new VolumeSurvey(options, context, site, last is null ? [] : [last]);
         survey.Wanted.RemoveAll(wanted => wanted.Volume.Namespace != space);
         if (options.Only is { } only)
@@ -89,6 +91,16 @@ internal sealed class CaptureRun(
         results.Exists(result => result.Fresh?.Databases?.Any(database => database.Logged is not null) == true)
             ? CaptureKind.Logged
             : kind;
+
+    // Other captures copy every database, and so say nothing about the cost of an hourly one.
+    private CapturePace? PaceOf(List<CopyResult> results) =>
+        options.CopiedSince is null
+            ? _lastPace
+            : CapturePace.After(
+                _lastPace,
+                context.Clock.GetUtcNow() - _startedAt,
+                results.Sum(result => result.RewrittenBytes)
+            );
 
     // The pods of the DaemonSet are deleted at every upgrade of the chart. What was uploaded is not sent again.
     private async Task<List<CopyResult>> CopyAsync(
@@ -153,6 +165,7 @@ internal sealed class CaptureRun(
             CompletedAt = CaptureEntry.Truncate(context.Clock.GetUtcNow()),
             PrecedesRollback = options.PrecedesStop || options.Only is not null,
             PreviousAt = earlier.FirstOrDefault(entry => entry.Kind != CaptureKind.Failed)?.StartedAt,
+            Pace = failure is null ? PaceOf(results) : _lastPace,
             Repository = copy.Repository,
             PasswordId = copy.PasswordHolder?.PasswordId ?? ResticPassword.IdOf(password),
             SealedPassword =

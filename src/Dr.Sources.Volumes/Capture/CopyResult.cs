@@ -104,6 +104,10 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
                 : null
         );
 
+    /// <inheritdoc cref="CapturePace.RewrittenBytes"/>
+    public long RewrittenBytes =>
+        Fresh is null ? 0 : Math.Max(0, Fresh.AddedBytes - Math.Max(0, Fresh.Bytes - (Wanted.Earlier?.Bytes ?? 0)));
+
     /// <summary>Why <see cref="Fresh"/> does not replace the earlier snapshot; null if it does.</summary>
     public VolumeAnomaly? Anomaly { get; init; }
 

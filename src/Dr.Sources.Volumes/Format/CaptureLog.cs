@@ -61,6 +61,18 @@ public sealed class CaptureLog(IObjectReader reader, StoreLayout layout, IReadOn
         }
     }
 
+    /// <summary>The namespaces whose <see cref="CapturePace"/> skips an hour of the schedule.</summary>
+    public async Task<List<string>> ListNotDueAsync(DateTimeOffset hour, CancellationToken cancellationToken)
+    {
+        var newest = (await ListAsync(null, cancellationToken)).SelectMany(same =>
+            same.Where(entry => entry.Kind != CaptureKind.Failed).Take(1)
+        );
+        return await FindAllAsync(newest, cancellationToken)
+            .Where(last => last.Capture?.Pace?.IsDue(last.Entry, hour) == false)
+            .Select(last => last.Entry.Namespace)
+            .ToListAsync(cancellationToken);
+    }
+
     /// <summary>Signs and stores a capture, and reads it back.</summary>
     public static async Task CommitAsync(
         SourceStorage storage,

@@ -51,6 +51,9 @@ public sealed record NamespaceCapture
     /// <summary>When the last capture of the namespace began that did not fail; null if none is known.</summary>
     public DateTimeOffset? PreviousAt { get; init; }
 
+    /// <summary>Null until <c>schedule.volumes</c> has captured the namespace. Other captures repeat it.</summary>
+    public CapturePace? Pace { get; init; }
+
     /// <summary>The repository that it has opened with its password; null if it opened none.</summary>
     public string? Repository { get; init; }
 

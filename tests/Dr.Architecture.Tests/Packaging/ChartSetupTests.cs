@@ -106,6 +106,25 @@ public sealed class ChartSetupTests
         Assert.Matches("claim: backup/nightly-state\\s+- namespace: cache", text);
     }
 
+    [Theory]
+    [InlineData("config.schedule.drill=never", "0 * * * *", true)]
+    [InlineData("config.schedule.volumes=@hourly", "0 * * * *", false)]
+    [InlineData("config.schedule.volumes=never", null, false)]
+    [InlineData("config.clusters[0].schedule.volumes=never", null, false)]
+    public async Task Volumes_are_backed_up_hourly_unless_the_values_have_a_schedule_for_them(
+        string value,
+        string? expected,
+        bool isPaced
+    )
+    {
+        var schedule = DrConfiguration
+            .Parse(await WriteAsync(value), "/etc/dr/dr.yaml", _ => null)
+            .Clusters[0]
+            .Schedule;
+
+        Assert.Equal((expected, isPaced), (schedule.Volumes?.Text, schedule.PacesVolumes));
+    }
+
     [Fact]
     public async Task The_order_of_the_control_planes_does_not_change_the_text()
     {

@@ -15,6 +15,7 @@ internal sealed class ProtectionStages(JourneySite site)
     // A job that the service starts at 02:00, or after one of the user's, would take the lock from a command of the README.
     private const string PostponeJobs = """
         later="0 $(date -u -d '12 hours' +%-H) * * *"
+        sed -i "s/{volumes: auto}/{volumes: '$later'}/" /etc/dr/dr.yaml
         echo "schedule: {proof: '$later', backup: '$later', prune: '$later', check: '$later', drill: never}" >>/etc/dr/dr.yaml
         systemctl reload dr-service
         """;

@@ -102,7 +102,9 @@ internal sealed class KubeadmSite : IAsyncDisposable
         var configuration = await System.IO.File.ReadAllTextAsync(File("dr.yaml"), Cancellation);
         await System.IO.File.WriteAllTextAsync(
             File("dr.yaml"),
-            configuration.Replace("every: 10s", $"every: {every}", StringComparison.Ordinal)
+            configuration
+                .Replace("every: 10s", $"every: {every}", StringComparison.Ordinal)
+                .Replace("volumes: auto", "volumes: never", StringComparison.Ordinal)
                 + "\nschedule: {proof: never, prune: never, check: never, drill: never}\n",
             Cancellation
         );

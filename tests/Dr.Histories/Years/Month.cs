@@ -33,12 +33,14 @@ internal sealed class Month(YearSite year)
         var timeline = year.Status($"-n {application}")["timeline"]!;
         var offered = timeline["backups"]!.AsArray().Where(backup => backup!["problem"] is null).ToList();
         var claims = year.Claims.Keys.Where(claim => YearSite.ApplicationOf(claim) == application).ToList();
-        foreach (var backup in new[] { offered[^1], Site.Pick(offered) }.Distinct())
+        var hourly = offered.Where(backup => $"{backup!["kind"]}" == "scheduled").Take(1).ToList();
+        foreach (var backup in new[] { offered[^1], Site.Pick(offered) }.Union(hourly))
         {
             claims.ForEach(claim => Compare(claim, backup!));
         }
         if (application == "shop")
         {
+            year.LoggedCaptures += hourly.Count(backup => Site.Shell.Try($"is_logged {backup!["time"]}").ExitCode == 0);
             RestoreFromLog(timeline["windows"]!.AsArray());
         }
     }

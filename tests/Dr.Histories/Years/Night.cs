@@ -11,11 +11,18 @@ internal sealed class Night(YearSite year)
 
     private Site Site => year.Site;
 
-    public void Run()
+    /// <param name="withLastHour">Whether the hourly captures before it run too. The clock skips those of other hours.</param>
+    public void Run(bool withLastHour)
     {
         var night = year.Clock.NextNight;
         var pages = Site.Chat.Messages.Count;
         AwaitEvening();
+        if (withLastHour)
+        {
+            year.Clock.JumpTo(night.AddHours(-1));
+            year.Check(() => Site.Shell.Run($"await has_hourly_capture {NameOf(night.AddHours(-1))}"));
+            AwaitEvening();
+        }
         year.Clock.JumpTo(night);
         Wake();
         var point = AwaitJobs(night);
@@ -36,10 +43,10 @@ internal sealed class Night(YearSite year)
     /// <summary>Waits until a point of that time or later is proven with all namespaces, and a prune has followed.</summary>
     /// <returns>Its id.</returns>
     public string AwaitJobs(DateTimeOffset since) =>
-        Site
-            .Shell.Try($"await_night {since.ToString("yyyyMMdd'T'HHmmss", CultureInfo.InvariantCulture)}")
-            .Require()
-            .Output.Trim();
+        Site.Shell.Try($"await_night {NameOf(since)}").Require().Output.Trim();
+
+    private static string NameOf(DateTimeOffset time) =>
+        time.ToString("yyyyMMdd'T'HHmmss", CultureInfo.InvariantCulture);
 
     private static IEnumerable<string> CriticalIn(string message) =>
         message.Split("\n\n").Where(alert => alert.Contains("CRITICAL", StringComparison.Ordinal));

@@ -17,6 +17,11 @@ internal static class Year
             chat.Start();
             Install(year);
             RunNights(year, nights, new Random(seed), names);
+            HistoryException.Require(
+                13,
+                year.LoggedCaptures >= nights / NightsInMonth / 3,
+                $"only {year.LoggedCaptures} restored captures have relied on the log"
+            );
         });
         File.WriteAllLines(Path.Combine(logs, "operations.txt"), names);
         if (!year.HasFailed)
@@ -83,7 +88,7 @@ internal static class Year
                 faults.Remove(fault);
                 names.Add($"{year.Nights} FAULT {fault.Name}");
             }
-            night.Run();
+            night.Run(withLastHour: (year.Nights + 1) % NightsInMonth == 0);
 
             if (year.Nights % NightsInMonth == 0 || year.Nights == nights)
             {

@@ -37,6 +37,9 @@ internal sealed class YearSite(Site site)
     /// <summary>How many have passed.</summary>
     public int Nights { get; set; }
 
+    /// <summary>How many hourly captures that rely on the database's log have been restored.</summary>
+    public int LoggedCaptures { get; set; }
+
     /// <summary>The newest point in which the database was intact.</summary>
     public string GoodPoint { get; set; } = "";
 
