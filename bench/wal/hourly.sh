@@ -23,7 +23,7 @@ hourly_with_dr() {
   schedule_capture
   await has_more_captures "$before"
   newest="$(find "$CAPTURES" -name '*.jsonl' | sort | tail -n 1)"
-  [[ $newest == *_logged_* ]] || fail "the capture has copied the database" "read $RESULTS/service.log"
+  cp "$newest" "$RESULTS"
   record dr "$(date -r "$newest" +%s.%N | awk -v due="$due" '{ printf "%.1f", $1 - due }')"
 }
 
@@ -58,6 +58,7 @@ measure_hourly() {
   backrest local check
   catch_up
   compare "${contenders[@]}"
+  printf '\n%s of the %s captures cost only the log.\n' "$(find "$CAPTURES" -name '*_logged_*' | wc -l)" "$ROUNDS"
   printf '\n| MiB | backups | WAL | all |\n| --- | --- | --- | --- |\n'
   echo "| Dr | $(stored_mebibytes store/site/{points,volumes}) | $(stored_mebibytes store/site/streams) | $(stored_mebibytes store) |"
   echo "| $(pgbackrest version) | $(stored_mebibytes postgres/repository/backup) |" \

@@ -59,7 +59,10 @@ public sealed class ConfiguredPoints : IDisposable, IAsyncDisposable
 
     public LockCheck Locks { get; }
 
-    public SegmentReader Segments => new(Reader, Layout, Trusted);
+    /// <inheritdoc cref="SegmentReader.Cache"/>
+    public SegmentCache? SegmentCache { get; init; }
+
+    public SegmentReader Segments => new(Reader, Layout, Trusted) { Cache = SegmentCache };
 
     public async Task<CatalogListing> ListAsync(CancellationToken cancellationToken)
     {

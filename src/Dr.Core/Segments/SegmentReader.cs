@@ -21,6 +21,9 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
 
     public ClusterName Cluster => layout.Cluster;
 
+    /// <summary>Null to read the store each time.</summary>
+    public SegmentCache? Cache { get; init; }
+
     public SegmentListing Listing { get; } = new(reader, layout);
 
     /// <inheritdoc cref="SegmentListing.OutlineAsync(string, CancellationToken)"/>
@@ -37,16 +40,21 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
     /// <exception cref="IntegrityException">The segment is missing, changed, or belongs elsewhere.</exception>
     public async Task<SegmentHeader> ReadAsync(SegmentChain chain, long number, CancellationToken cancellationToken)
     {
-        var maxBytes = chain.Source == StreamIndex.Source ? MaxIndexBytes : MaxHeaderBytes;
+        var key = layout.Segment(chain.Source, chain.Id, number);
+        var isIndex = chain.Source == StreamIndex.Source;
+        var cache = !isIndex && Cache is { IsFilling: true } ? Cache : null;
+        var maxBytes = isIndex ? MaxIndexBytes : MaxHeaderBytes;
         var start = new MemoryStream();
         await using var stored = await OpenAsync(
-            layout.Segment(chain.Source, chain.Id, number),
+            key,
             0,
-            maxBytes,
+            cache is null ? maxBytes : SegmentCache.LargeSegment,
             cancellationToken
         );
         await stored.CopyToAsync(start, MaxHeaderBytes, cancellationToken);
-        return Parse(chain, number, start.GetBuffer().AsSpan(0, (int)start.Length));
+        var content = start.GetBuffer().AsSpan(0, (int)start.Length);
+        cache?.Add(key, content);
+        return Parse(chain, number, content);
     }
 
     /// <summary>Reads a whole segment with one request.</summary>
@@ -59,16 +67,14 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
         CancellationToken cancellationToken
     )
     {
-        await using var stored = await OpenAsync(
-            layout.Segment(chain.Source, chain.Id, number),
-            0,
-            null,
-            cancellationToken
-        );
+        var key = layout.Segment(chain.Source, chain.Id, number);
+        await using var stored = await OpenAsync(key, 0, null, cancellationToken);
         await stored.CopyToAsync(copy, MaxHeaderBytes, cancellationToken);
-        var start = new byte[Math.Min(copy.Length, MaxHeaderBytes)];
+        var cache = copy.Length < SegmentCache.LargeSegment ? Cache : null;
+        var start = new byte[cache is null ? Math.Min(copy.Length, MaxHeaderBytes) : copy.Length];
         copy.Position = 0;
         await copy.ReadExactlyAsync(start, cancellationToken);
+        cache?.Add(key, start);
         var header = Parse(chain, number, start);
         copy.Position = header.DataOffset;
         return header;
@@ -203,11 +209,12 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
 
     internal ObjectKey KeyOf(SegmentHeader header) => layout.Segment(header.Source, header.Chain, header.Number);
 
+    /// <param name="count">The least number of bytes to read; null for all.</param>
     internal async Task<Stream> OpenAsync(ObjectKey key, long offset, long? count, CancellationToken cancellationToken)
     {
         try
         {
-            return await reader.OpenAsync(key, offset, count, cancellationToken);
+            return Cache?.Open(key, offset) ?? await reader.OpenAsync(key, offset, count, cancellationToken);
         }
         catch (StoreException exception) when (exception.Kind == StoreErrorKind.NotFound)
         {

@@ -70,6 +70,10 @@ public sealed class Invocation(ParseResult parsed, ProgramEnvironment environmen
         return resource;
     }
 
+    /// <summary>The command's only resource of a type. The first call creates it.</summary>
+    public T OwnSingle<T>(Func<T> create)
+        where T : IAsyncDisposable => _owned.OfType<T>().FirstOrDefault() ?? Own(create());
+
     internal async Task DisposeOwnedAsync()
     {
         while (_owned.TryPop(out var resource))

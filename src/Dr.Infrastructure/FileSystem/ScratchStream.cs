@@ -26,6 +26,20 @@ public sealed class ScratchStream(string folder, int mostInMemory = ScratchStrea
         set => _inner.Position = value;
     }
 
+    /// <summary>How much a copy that only saves a download may use of the disk of a folder, which need not exist yet.</summary>
+    public static long SpareSpaceIn(string folder)
+    {
+        // There may be several at once, and a sandbox beside them.
+        const int Share = 8;
+        var existing = new DirectoryInfo(folder);
+        while (!existing.Exists)
+        {
+            existing = existing.Parent!;
+        }
+
+        return new DriveInfo(existing.FullName).AvailableFreeSpace / Share;
+    }
+
     public override void Flush() => _inner.Flush();
 
     public override int Read(byte[] buffer, int offset, int count) => _inner.Read(buffer, offset, count);

@@ -94,7 +94,7 @@ internal sealed class BrowseOptions
             );
         }
 
-        var points = Points.Of(invocation, invocation.Value(_cluster));
+        var points = Points.ForReplay(invocation, invocation.Value(_cluster));
         var sandbox = Points.SandboxOf(invocation, invocation.Value(_cluster));
         var source = await _moment.OpenAsync(invocation, points, point, [Part], sandbox, cancellationToken);
         ErrorCode? code = null;
@@ -137,7 +137,7 @@ internal sealed class BrowseOptions
             : [RestoreParts.Etcd, RestoreParts.Objects, .. hasServer ? [RestoreParts.MySql] : Array.Empty<string>()];
         var source = await _moment.OpenAsync(
             invocation,
-            Points.Of(invocation, invocation.Value(_cluster)),
+            Points.ForReplay(invocation, invocation.Value(_cluster)),
             text,
             atMoment ? parts : null,
             sandbox,

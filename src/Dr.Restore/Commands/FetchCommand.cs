@@ -41,7 +41,7 @@ internal sealed class FetchCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var points = Points.Of(invocation, invocation.Value(_cluster));
+        var points = Points.ForReplay(invocation, invocation.Value(_cluster));
         var modules = invocation.Modules();
         var source = await _moment.OpenAsync(
             invocation,

@@ -26,7 +26,7 @@ internal sealed class ItemPlanner(Invocation invocation, ClusterOptions cluster)
         CancellationToken cancellationToken
     )
     {
-        var points = Points.Of(invocation, $"{cluster.Name}");
+        var points = Points.ForReplay(invocation, $"{cluster.Name}");
         var listing = await invocation.WaitForAsync(points.Reader.Description, points.ListAsync(cancellationToken));
         var awaited = isWanted is null
             ? listing.Replaced.Where(life => life.IsAwaited)
@@ -51,7 +51,7 @@ internal sealed class ItemPlanner(Invocation invocation, ClusterOptions cluster)
     {
         // A request that cannot work is refused before the store is searched.
         request.ToInventory(cluster.Name, invocation.Modules());
-        var points = Points.Of(invocation, $"{cluster.Name}", composition.ClusterUid);
+        var points = Points.ForReplay(invocation, $"{cluster.Name}", composition.ClusterUid);
         var history =
             request.Items.Any(item => item.Part != RestoreParts.MySql) || !request.State.IsNamed
                 ? await Points.HistoryOfAsync(invocation, points, cancellationToken)

@@ -195,7 +195,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         var configuration = invocation.ReadConfiguration();
         var isTarget = configuration.Clusters.Any(known => known.Name == target);
         var name = cluster ?? (isTarget ? target.ToString() : null);
-        var points = Points.Of(invocation, name, ClusterUid);
+        var points = Points.ForReplay(invocation, name, ClusterUid);
         var sandbox = SandboxOf(name);
         try
         {

@@ -11,13 +11,10 @@ namespace Dr.Sources.Volumes.Logs;
 /// </summary>
 internal sealed class PrefetchedLogs
 {
-    // Several databases may be read at once, and the run needs space for its journal.
-    private const int ShareOfFreeSpace = 8;
-
     // Null for a replay that is verified, but not kept.
     private readonly ConcurrentDictionary<(LogSegments, LogPlace From, LogPlace To), Stream?> _verified = new();
 
-    /// <param name="folder">Exists, and is private.</param>
+    /// <param name="folder">A private folder for temporary files.</param>
     /// <exception cref="IntegrityException">A segment is missing or damaged.</exception>
     public async Task VerifyAsync(StoredLogs logs, LogReplay replay, string folder, CancellationToken cancellationToken)
     {
@@ -26,8 +23,7 @@ internal sealed class PrefetchedLogs
             return;
         }
 
-        var fits = replay.Bytes <= new DriveInfo(folder).AvailableFreeSpace / ShareOfFreeSpace;
-        var copy = fits ? new ScratchStream(folder) : null;
+        var copy = replay.Bytes <= ScratchStream.SpareSpaceIn(folder) ? new ScratchStream(folder) : null;
         try
         {
             await logs.WriteAsync(replay, copy ?? Stream.Null, cancellationToken);

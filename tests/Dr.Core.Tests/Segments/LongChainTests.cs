@@ -18,6 +18,7 @@ public sealed class LongChainTests : IAsyncLifetime
     private readonly CountingObjectStore _store;
     private readonly SegmentChainWriter _writer;
     private RecoveryPoint _point = null!;
+    private SegmentCache? _cache;
 
     public LongChainTests() => (_store, _writer) = (new(_fixture.Source), new(_fixture.Points));
 
@@ -136,6 +137,25 @@ public sealed class LongChainTests : IAsyncLifetime
         Assert.Equal(2, damage.Message.Split($"{_writer.Key(Unsampled)}").Length);
     }
 
+    [Theory]
+    [InlineData(false, long.MaxValue)]
+    [InlineData(true, long.MaxValue)]
+    [InlineData(false, 500_000)]
+    public async Task With_a_cache_plans_and_replays_share_one_request_for_each_segment(bool isPreview, long capacity)
+    {
+        await _writer.AppendAsync(1, size: 300_000);
+        await using var cache = new SegmentCache(new MemoryStream(), capacity);
+        _cache = cache;
+        _store.TakeCount();
+
+        for (var round = 0; round < 2; round++)
+        {
+            Assert.Equal(Enumerable.Sequence(1L, 251, 1), await OffsetsAsync(await PlanAsync(new(), isPreview)));
+        }
+
+        Assert.Equal(capacity == long.MaxValue, _store.TakeCount() < Count + 60);
+    }
+
     [Fact]
     public async Task A_large_segment_is_read_whole_with_one_request()
     {
@@ -161,7 +181,7 @@ public sealed class LongChainTests : IAsyncLifetime
     private async Task<ChangeReplay> PlanAsync(RestoreMoment moment, bool isPreview)
     {
         var points = _fixture.Points;
-        var reader = new SegmentReader(_store, points.Layout, [points.SigningKey.Public]);
+        var reader = new SegmentReader(_store, points.Layout, [points.SigningKey.Public]) { Cache = _cache };
         var planner = new ReplayPlanner(reader, [points.Identity], () => new MemoryStream(), points.Clock)
         {
             DefersVerification = isPreview,
