@@ -44,6 +44,7 @@ internal sealed class NodeCopies(
                         context.RequiredStorage.Layout,
                         context.RequiredStorage.Trusted()
                     ),
+                    options.Followers,
                     context.Clock
                 ),
                 context.Clock

@@ -9,6 +9,7 @@ using Dr.Recovery;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Logs;
 using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Capture;
@@ -71,6 +72,9 @@ internal sealed record VolumeOptions(VolumeTools Tools, EngineCatalog Engines) :
 
     /// <summary>A followed database that was copied since this time costs only its log. Null to copy all.</summary>
     public DateTimeOffset? CopiedSince { get; init; }
+
+    /// <summary>Shared by the captures and the followers of one service.</summary>
+    public FollowerSignals Followers { get; } = new();
 
     /// <summary>For a rollback: the claims to copy. The others keep their entries of the last capture. Null for all.</summary>
     public IReadOnlyList<string>? Only { get; init; }

@@ -28,7 +28,12 @@ internal sealed class DatabaseFeed(
             _next = writer.Next;
 
             // They outlast an outage of the store, so that their servers keep the log meanwhile.
-            _databases ??= new(options, context, new(segments, signer, () => _next, context.Clock), writer.Index);
+            _databases ??= new(
+                options,
+                context,
+                new(segments, signer, () => _next, context.Clock) { Signals = options.Followers },
+                writer.Index
+            );
         } while (await timer.WaitForNextTickAsync(cancellationToken));
     }
 

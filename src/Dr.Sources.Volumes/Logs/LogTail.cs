@@ -5,9 +5,11 @@ using Dr.Sources.Volumes.Format;
 namespace Dr.Sources.Volumes.Logs;
 
 /// <summary>Reads the growing end of the logs of databases, for a backup that relies on them. Needs no identity.</summary>
-internal sealed class LogTail(SegmentReader segments, TimeProvider clock)
+internal sealed class LogTail(SegmentReader segments, FollowerSignals followers, TimeProvider clock)
 {
-    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(300);
+    // The log of a busy database is there at once. An idle one is confirmed only by a later index, and each look takes two requests.
+    private static readonly TimeSpan s_firstPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(2);
 
     /// <returns>The bytes that are stored after a backup; null unless a running follower continues it, with the same settings.</returns>
     public async Task<long?> MeasureAsync(StoredServer start, CancellationToken cancellationToken)
@@ -31,9 +33,11 @@ internal sealed class LogTail(SegmentReader segments, TimeProvider clock)
         CancellationToken cancellationToken
     )
     {
+        followers.Wake(start.Stream);
         var index = new IndexWatch(segments, clock);
         var chain = await FindAsync(start, index, cancellationToken) ?? throw Broken("has a gap");
-        var poll = new Poll(clock, index.Timeout, s_pause);
+        var started = clock.GetTimestamp();
+        var pause = s_firstPause;
         while (chain.Last.To.Offset < position || chain.Until < CaptureEntry.Truncate(time))
         {
             if (await segments.FirstIntactAsync(chain.Segments, [chain.Last.Number + 1], cancellationToken) is { } next)
@@ -48,9 +52,14 @@ internal sealed class LogTail(SegmentReader segments, TimeProvider clock)
                     index.Newest!.Index?.Find(start.Stream) is { } end && end.Chain == chain.Last.Chain ? end : null
                 );
             }
-            else if (chain.Last.Gap is not null || !await poll.NextAsync(cancellationToken))
+            else if (chain.Last.Gap is not null || clock.GetElapsedTime(started) > index.Timeout)
             {
                 throw Broken("was not stored in time");
+            }
+            else
+            {
+                await Task.Delay(pause, clock, cancellationToken);
+                pause = new[] { 1.5 * pause, s_longestPause }.Min();
             }
         }
 

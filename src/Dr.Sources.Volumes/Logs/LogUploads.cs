@@ -22,6 +22,8 @@ internal sealed class LogUploads(
 
     public SegmentReader Segments => segments;
 
+    public required FollowerSignals Signals { get; init; }
+
     public ChangeFingerprints Fingerprints => signer.Fingerprints;
 
     /// <summary>Has the cluster, the writer and the retention.</summary>

@@ -47,6 +47,9 @@ internal sealed class LogWriter(StreamEnd indexed, LogUploads uploads, SourceCon
     /// <summary>Completes when the segment before <see cref="Open"/> is stored.</summary>
     public Task Uploaded => _upload;
 
+    /// <summary>Completes when the next capture waits for this log.</summary>
+    public Task Awaited => uploads.Signals.Next(_end.Stream!);
+
     /// <summary>Continues behind the last stored segment, if that is intact.</summary>
     public async Task LoadAsync(CancellationToken cancellationToken)
     {

@@ -101,6 +101,7 @@ internal sealed class WalReader
 
         while (true)
         {
+            var awaited = _log.Awaited;
             var poll = await PollAsync(cancellationToken);
             var progress = await ReadAsync(poll?.Flushed ?? long.MaxValue, cancellationToken);
             if (poll is not null)
@@ -123,7 +124,8 @@ internal sealed class WalReader
             if (progress != Progress.Behind || _log.Open.IsFull)
             {
                 var pause = Task.Delay(poll is null ? s_interval / 5 : s_interval, _clock, cancellationToken);
-                await (_log.Open.IsFull ? Task.WhenAny(pause, _log.Uploaded) : pause);
+                await Task.WhenAny(pause, _log.Open.IsFull ? _log.Uploaded : awaited);
+                cancellationToken.ThrowIfCancellationRequested();
             }
         }
     }
