@@ -80,11 +80,10 @@ print_cost() {
 # Bypasses the proxy, which counts the requests.
 bucket() { MC_HOST_site=http://benchmark:benchmark@127.0.0.1:9000 mc "$@"; }
 bucket_bytes() { bucket du --json site/points | jq .size; }
-has_captured_all() { [ "$(bucket find site/points --name '*_logged_*' | wc -l)" -ge 30 ] || ! sleep 2; }
+has_captured_all() { [ "$(tail -n "+$1" "$RESULTS/service.log" | grep -c 'volume backup of site/')" -ge 30 ]; }
 
 capture_all() {
-  until [ "$EPOCHSECONDS" -ge "$due" ]; do sleep 0.1; done
-  await has_captured_all
+  await has_captured_all $(($(wc -l <"$RESULTS/service.log") + 1))
 }
 
 measure_requests() {
@@ -103,4 +102,5 @@ measure_requests() {
   sleep 13
   print_cost captures capture_all
   print_cost history dr-restore history namespace/app1
+  printf '\n%s captures cost only the log.\n' "$(bucket find site/points --name '*_logged_*' | wc -l)"
 }

@@ -50,12 +50,14 @@ await_night() {
 
 # list_unexplained SHOWN: prints what the store, the state directory and the nodes keep, although no rule does and status does not show it.
 list_unexplained() {
-  local store=primary/site named file
+  local store=primary/site named newest file
   # A month has one point, and a second one if an application was broken in that. The last state of a claim stays for 30 days.
   find $store/points -name manifest.json -mtime +45 | cut -d / -f 4 | while read -r point; do [[ $1 == *$point* ]] || echo "$point"; done |
     cut -c 1-6 | sort | uniq -c | awk '$1 > 2 || NR > 4 {print "points of", $2}'
   named=$(cat $store/points/*/manifest.json $store/volumes/captures/points/*/*)
-  for file in "$store"/volumes/namespaces/*/volumes/snapshots/*; do [[ $named == *"${file##*/}"* ]] || echo "$file"; done
+  # A capture leaves the snapshots of its passes to the next prune.
+  newest=$(find $store/points -name manifest.json | sort | tail -n 1)
+  for file in "$store"/volumes/namespaces/*/volumes/snapshots/*; do [[ $named == *"${file##*/}"* || $file -nt $newest ]] || echo "$file"; done
   for file in "$store"/volumes/namespaces/*/volumes; do
     [ -n "$(find "$file" -path '*/snapshots/*' -type f)" ] || find "$file" -type f ! -name config ! -path '*/keys/*'
   done

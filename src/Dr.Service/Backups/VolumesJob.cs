@@ -36,6 +36,8 @@ internal sealed class VolumesJob(DrConfiguration configuration, ProgramEnvironme
         CancellationToken cancellationToken
     )
     {
+        // After an outage, the trigger has the first time that it missed, and a capture since then may be hours old.
+        dueAt = new[] { dueAt, ClusterTimes.Of(cluster).Volumes?.Last(environment.Clock.GetUtcNow()) }.Max()!.Value;
         using var composition = new BackupComposition(configuration, cluster, environment, _store.Value);
         var context = composition.ContextOf(progress);
         var spaces = await BackupsOf(cluster).ListAsync(context, cancellationToken);
