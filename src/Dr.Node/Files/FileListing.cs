@@ -91,11 +91,25 @@ public sealed class FileListing
         }
     }
 
-    private void AddSkipped(string path)
+    private void AddSkipped(WalkedEntry entry)
     {
-        if (_skipped.Count < FilesListed.MaxSkipped || path.StartsWith(".dr-", StringComparison.Ordinal))
+        if (_skipped.Count >= FilesListed.MaxSkipped && !entry.Path.AsSpan().StartsWith(".dr-"u8))
         {
-            _skipped.Add(path);
+            return;
+        }
+
+        _skipped.Add(entry.PathText);
+        if (
+            FileStatus.TryRead(entry.Parent!.Handle, entry.Name, out var status)
+            && _sampler.Sample(entry with { Status = status }) is { } sample
+        )
+        {
+            _samples.Add(sample);
+        }
+
+        if (_samples.Count >= SamplesPerReport)
+        {
+            Report();
         }
     }
 

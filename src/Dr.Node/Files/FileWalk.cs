@@ -28,8 +28,8 @@ internal sealed class FileWalk(OpenDirectory root, IReadOnlyList<string> skipped
     private readonly SkippedEntries _skipped = new(skipped);
     private readonly Stack<Level> _levels = new();
 
-    /// <summary>Receives the path of each entry that is left out.</summary>
-    public Action<string>? Skipped { get; init; }
+    /// <summary>Receives each entry that is left out, without its status.</summary>
+    public Action<WalkedEntry>? Skipped { get; init; }
 
     /// <summary>Selects further entries by their path. The others are not touched, and neither is what is below them.</summary>
     public Predicate<string>? Includes { get; init; }
@@ -72,7 +72,7 @@ internal sealed class FileWalk(OpenDirectory root, IReadOnlyList<string> skipped
         byte[] path = level.Path.Length == 0 ? [.. name.Bytes] : [.. level.Path, (byte)'/', .. name.Bytes];
         if (_skipped.Contains(name, new FileName(path)))
         {
-            Skipped?.Invoke(Encoding.UTF8.GetString(path));
+            Skipped?.Invoke(new WalkedEntry(path, level.Directory, name, default, IsRead: false));
             return null;
         }
 

@@ -57,7 +57,7 @@ public sealed record ListingProgress(long Bytes, IReadOnlyList<FileSample> Sampl
 /// <param name="Files">The number of regular files.</param>
 /// <param name="Digest">Of the names, sizes, times and inodes of all entries; null if some could not be read.</param>
 /// <param name="Changed">The entries that differ from the baseline or could not be read; null without a baseline, or if they are too many.</param>
-/// <param name="Skipped">The paths of the skipped entries. After <see cref="MaxSkipped"/>, only Dr's own in the root follow.</param>
+/// <param name="Skipped">The paths of the skipped entries. After <see cref="MaxSkipped"/>, only Dr's own in the root follow. These files are sampled too.</param>
 public sealed record FilesListed(
     long Files,
     string? Digest,

@@ -44,15 +44,42 @@ internal sealed record LeftOutPaths(IReadOnlyList<string> Patterns, IReadOnlyLis
         // The dr.yaml of a restore may be older than that of the service.
         if (options.RestoredSnapshots is { } restored)
         {
-            patterns.AddRange(
-                restored
-                    .Where(snapshot => snapshot.Name == volume.Name)
-                    .Append(earlier)
-                    .SelectMany(snapshot => snapshot?.LeftOut ?? [])
+            var snapshots = restored
+                .Where(snapshot => snapshot.Name == volume.Name)
+                .Append(earlier)
+                .OfType<VolumeSnapshot>()
+                .ToList();
+            patterns.AddRange(snapshots.SelectMany(snapshot => snapshot.LeftOut ?? []));
+
+            // A restore stops the server, whose files must still be stored for the undo.
+            var servers = snapshots
+                .SelectMany(snapshot => snapshot.Databases ?? [])
+                .Where(database => options.Engines.Named(database.Engine).Server is not null);
+            var refused = patterns
+                .Where(pattern => servers.Any(server => PathPattern.Covers(pattern, server.Path)))
+                .Distinct()
+                .ToList();
+            patterns.RemoveAll(refused.Contains);
+            refusals.AddRange(
+                refused.Select(pattern => $"'{pattern}' would leave out a database that the backups have")
             );
         }
 
         return new([.. patterns.Distinct().Order(StringComparer.Ordinal)], refusals);
+    }
+
+    /// <summary>Adds the logs of left-out database files, which would otherwise be restored beside a database of another time.</summary>
+    /// <param name="databases">See <see cref="FileScan.Skipped"/>.</param>
+    public LeftOutPaths WithLogsOf(IReadOnlyList<FoundDatabase> databases)
+    {
+        var logs =
+            from pattern in Patterns
+            where !pattern.EndsWith('*')
+            from database in databases
+            where PathPattern.Matches(pattern, database.Path)
+            from log in database.Engine.PathsOf(pattern).Concat(database.Engine.FileCopy?.RebuiltPathsOf(pattern) ?? [])
+            select log;
+        return this with { Patterns = [.. Patterns.Union(logs).Order(StringComparer.Ordinal)] };
     }
 
     /// <summary>Refuses the patterns that leave out a part of a database, or all of one whose server is being copied.</summary>
@@ -64,6 +91,9 @@ internal sealed record LeftOutPaths(IReadOnlyList<string> Patterns, IReadOnlyLis
         IReadOnlyList<string> owned
     )
     {
+        var stored = databases
+            .Where(database => !Patterns.Any(pattern => PathPattern.Covers(pattern, database.Path)))
+            .ToList();
         var refused = (
             from pattern in Patterns
             let why = FindCut(pattern)
@@ -78,7 +108,7 @@ internal sealed record LeftOutPaths(IReadOnlyList<string> Patterns, IReadOnlyLis
         string? FindCut(string pattern)
         {
             var matched = skipped.Where(path => PathPattern.Matches(pattern, path)).ToList();
-            if (databases.FirstOrDefault(database => Cuts(pattern, matched, database)) is { } cut)
+            if (stored.Find(database => Cuts(pattern, matched, database)) is { } cut)
             {
                 return $"would leave out a part of {cut.Engine.Name} at /{cut.Path}";
             }
@@ -113,9 +143,6 @@ internal sealed record LeftOutPaths(IReadOnlyList<string> Patterns, IReadOnlyLis
 
     // A journal may exist only during a transaction.
     private static bool Cuts(string pattern, List<string> matched, FoundDatabase database) =>
-        !PathPattern.Matches(pattern, database.Path)
-        && (
-            matched.Exists(path => database.Engine.Owns(database.Path, path))
-            || database.Engine.PathsOf(database.Path).Any(path => PathPattern.Matches(pattern, path))
-        );
+        matched.Exists(path => database.Engine.Owns(database.Path, path))
+        || database.Engine.PathsOf(database.Path).Any(path => PathPattern.Matches(pattern, path));
 }

@@ -68,7 +68,7 @@ internal sealed class VolumeChange(
                 "is half restored: resume the run that its directory .dr-restore-RUN names; that directory and the one with the old data may hold the only copy of some files"
             );
         }
-        var what = DescribeMove() ?? DescribeLostDisk() ?? DescribeVanishedDatabase();
+        var what = DescribeMove() ?? DescribeLostDisk() ?? WithNewPatterns(DescribeVanishedDatabase());
         return what is null ? null : new(wanted.Volume.Claim is null ? Severity.Warning : Severity.Critical, what);
     }
 
@@ -81,7 +81,7 @@ internal sealed class VolumeChange(
         }
         return IsRecreated ? DescribeSuccessor()
             : IsUsualDrain ? null
-            : Expected.DescribeDrain(_now);
+            : WithNewPatterns(Expected.DescribeDrain(_now));
     }
 
     /// <summary>The new snapshot, with what it takes over from the earlier one.</summary>
@@ -102,6 +102,12 @@ internal sealed class VolumeChange(
             AcceptedAt = wanted.IsAccepted ? fresh.CapturedAt : earlier.AcceptedAt,
         };
     }
+
+    // They are the likely cause, but a real loss may have come with them.
+    private string? WithNewPatterns(string? loss) =>
+        loss is not null && (fresh.LeftOut ?? []).Except(earlier.LeftOut ?? []).ToList() is [_, ..] added
+            ? $"{loss}, since its backups leave out {string.Join(", ", added)}"
+            : loss;
 
     private VolumeDrain? NextDrain(bool isDrained, bool isReported)
     {

@@ -130,16 +130,17 @@ internal sealed class VolumePass(BackupSession session, EngineCatalog engines, P
     // Only a listing shows whether a pattern cuts into a database.
     private async Task<(FileScan Scan, FilesListed Listing)> ListFirstAsync(CancellationToken cancellationToken)
     {
-        while (true)
+        for (var isFirst = true; ; isFirst = false)
         {
             var (scan, listing) = await ListAsync(isBaseline: !request.HasHook, cancellationToken);
-            var patterns = _leftOut.Patterns.Count;
+            var patterns = _leftOut.Patterns;
+            _leftOut = isFirst ? _leftOut.WithLogsOf(scan.Skipped) : _leftOut;
             _leftOut = _leftOut.Sparing(
                 request.IgnoresDatabases ? [] : [.. scan.Databases, .. request.KnownDatabases],
                 listing.Skipped,
                 request.Owned
             );
-            if (_leftOut.Patterns.Count == patterns)
+            if (_leftOut.Patterns.SequenceEqual(patterns))
             {
                 return (scan, listing);
             }

@@ -24,6 +24,9 @@ internal sealed record FileScan(IReadOnlyList<FoundDatabase> Databases, IReadOnl
 
     public static FileScan None { get; } = new([], null);
 
+    /// <summary>The databases whose main file the listing has left out.</summary>
+    public IReadOnlyList<FoundDatabase> Skipped { get; init; } = [];
+
     public bool IsUnchanged => Changed is [];
 
     /// <summary>Lists the open volume of a session.</summary>
@@ -48,7 +51,13 @@ internal sealed record FileScan(IReadOnlyList<FoundDatabase> Databases, IReadOnl
             },
             cancellationToken
         );
-        return (new FileScan(engines.Recognize(samples), listing.Changed), listing);
+        var skippedPaths = listing.Skipped.ToHashSet();
+        var bySkipped = samples.ToLookup(sample => skippedPaths.Contains(sample.Path));
+        var scan = new FileScan(engines.Recognize(bySkipped[false]), listing.Changed)
+        {
+            Skipped = engines.Recognize(bySkipped[true]).FindAll(found => found.Engine.IsFile),
+        };
+        return (scan, listing);
     }
 
     /// <summary>For paths relative to a volume.</summary>

@@ -43,6 +43,10 @@ internal static partial class PathPattern
                 .All(pair => FileSystemName.MatchesSimpleExpression(pair.First, pair.Second, ignoreCase: false));
     }
 
+    /// <summary>Whether it matches a path, or a directory above it.</summary>
+    public static bool Covers(string pattern, string path) =>
+        path.Length > 0 && (Matches(pattern, path) || Covers(pattern, Path.GetDirectoryName(path) ?? ""));
+
     /// <summary>For <c>--exclude</c>, after the path of the volume.</summary>
     public static string ForRestic(string pattern) => pattern[0] == '/' ? pattern : $"/**/{pattern}";
 

@@ -56,11 +56,11 @@ set_left_out_aside() {
   [ -n "$left_out" ] && [ -d "$path" ] || return 0
   # shellcheck disable=SC2016 # the inner shell expands these
   find_in "$path" -regex "$left_out" -prune -exec sh -c '
-    old=$1 mounted=$2; shift 2
+    old=$1 mounted=$2 waiting=$3; shift 3
     for entry; do
       [ -z "$mounted" ] || [ "${entry%/*}" != . ] || continue
-      (umask 022 && mkdir -p "$old") && (umask 077 && mkdir -p "$old/${entry%/*}") && mv -T --backup=numbered -- "$entry" "$old/$entry" || exit 1
-    done' sh "$old" "$mounted" {} +
+      (umask 022 && mkdir -p "$old/$waiting") && (umask 077 && mkdir -p "$old/${entry%/*}") && mv -T --backup=numbered -- "$entry" "$old/$entry" || exit 1
+    done' sh "$old" "$mounted" "$waiting" {} +
 }
 
 adopt() {

@@ -21,6 +21,7 @@ is_used() {
 # Once the old files are in $old, nothing changes them any more.
 note_stored() {
   [ "$if_stored" != discard ] || true >"$stage/stored"
+  [ -z "$left_out" ] || mark_waiting 2>/dev/null || true
 }
 
 clear_mount() {
@@ -93,6 +94,7 @@ if [ ! -e "$marker" ]; then
 fi
 
 modified=$(stat -c %y "$stage/cleared" 2>/dev/null) || true
+return_waiting
 return_left_out
 if [ -e "$stage/stored" ]; then
   remove_stored

@@ -46,25 +46,55 @@ find_in() (
   cd "$1" && shift && LC_ALL=C find . -mindepth 1 -regextype posix-extended \( -name '.dr-restore-*' -o -name '.dr-before-*' \) -prune -o "$@"
 )
 
-# The entries of a mount point that must make room for restored ones. A left-out one stays unless $new has its name: a filer's .snapshot
-# cannot be moved.
+# This directory in $old says that its left-out entries are to return. If the run is abandoned or undone, the next one returns them.
+waiting=.dr-restore-waiting
+mark_waiting() {
+  [ ! -d "$old" ] || [ -L "$old" ] || mkdir -p "$old/$waiting"
+}
+
+# Begins an inner script. `has DIRECTORY ENTRY` also holds for the log of a database file there, because both must be of one time.
+# shellcheck disable=SC2016 # the inner shell expands these
+has='has() {
+  case $2 in *-wal | *-shm | *-journal) [ ! -f "$1/${2%-*}" ] || [ ! -f "${2%-*}" ] || return 0 ;; esac
+  [ -e "$1/$2" ] || [ -L "$1/$2" ]
+}
+'
+
+# The entries of a mount point that must make room for restored or waiting ones. Other left-out ones stay: a filer's .snapshot cannot be
+# moved.
 movable() {
   # shellcheck disable=SC2016 # the inner shell expands these
-  find_in "$path" -prune \( ! -regex "${left_out:-none}" -o -exec sh -c '[ -e "$1/$2" ] || [ -L "$1/$2" ]' sh "$new" {} \; \) "$@"
+  find_in "$path" -prune \( ! -regex "${left_out:-none}" -o -exec sh -c "$has"'
+    for other in .dr-before-*; do
+      [ "$other" = "${2##*/}" ] || [ ! -d "$other/$3" ] || ! has "$other" "$4" || exit 0
+    done
+    has "$1" "$4"' sh "$new" "$old" "$waiting" {} \; \) "$@"
 }
 
 # Moves the left-out entries of $old back into the volume. One stays if its name is taken, or if its directory is gone or is a link now.
 return_left_out() {
   [ -n "$left_out" ] && [ -d "$old" ] || return 0
   # shellcheck disable=SC2016 # the inner shell expands these
-  find_in "$old" -regex "$left_out" -prune -exec sh -c '
+  find_in "$old" -regex "$left_out" -prune -exec sh -c "$has"'
     root=$1; shift
     for entry; do
       target=$root${entry#.}; parent=${target%/*}
-      [ -d "$parent" ] && [ "$(readlink -f -- "$parent")" = "$parent" ] && [ ! -e "$target" ] && [ ! -L "$target" ] || continue
+      [ -d "$parent" ] && [ "$(readlink -f -- "$parent")" = "$parent" ] && ! has "$root" "$entry" || continue
       modified=$(stat -c %y "$parent") && ! mountpoint -q "$entry" && mv -nT -- "$entry" "$target" && touch -m -d "$modified" "$parent"
     done; true' sh "$path" {} +
+  rmdir "$old/$waiting" 2>/dev/null || true
 }
+
+# The same for the entries that other runs have left waiting.
+return_waiting() (
+  own=$old
+  for old in "${own%"$run"}"run-????????T??????Z-??????; do
+    if [ "$old" != "$own" ] && [ ! -L "$old" ] && [ -d "$old/$waiting" ]; then
+      return_left_out
+      remove_if_empty
+    fi
+  done
+)
 
 # Removes the old files that the store has.
 remove_stored() {

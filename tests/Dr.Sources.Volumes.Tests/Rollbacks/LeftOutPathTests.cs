@@ -85,6 +85,91 @@ public sealed class LeftOutPathTests(SharedApiServer servers) : RollbackSite(ser
             "./cache/x\n./later/cache/x\n./link/cache/x",
             await Fixture.ShellAsync($"cd {(isMount ? "data/.dr-" : "data.")}before-*; find -type f | sort")
         );
+
+        // The restored cache is not stored either.
+        await UndoAsync(isMount ? 3 : 0);
+
+        Assert.Equal("new\nnew\nnew", await Fixture.ShellAsync("cat data/{.,link,later}/cache/x"));
+        Assert.Equal("old", await Fixture.ShellAsync($"cat {(isMount ? "data/.dr-" : "data.")}before-*/cache/x"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Those_that_a_failed_rollback_has_set_aside_return_with_its_undo(bool isMount)
+    {
+        await using var disk = isMount ? await LoopDisk.MountAsync(Fixture, "data", "64M") : null;
+        await Fixture.ShellAsync(Fill);
+        Fixture.Configure(Patterns);
+        await Fixture.BackUpAsync();
+        await Fixture.ShellAsync("cd data; echo 2 | tee text a/b/skip/x");
+        // It follows its directory into the stage.
+        var writer = Fixture.ShellAsync(
+            "cd data/a; while [[ . -ef $OLDPWD/data/a && $SECONDS -lt 200 ]]; do :; done; touch late"
+        );
+        await AssertRefusedAsync(1, "something else has changed its files");
+        await writer;
+
+        await UndoAsync(0);
+
+        Assert.Equal("2", await Fixture.ShellAsync("cat data/a/b/skip/x"));
+        Assert.Empty(await Fixture.ShellAsync("find . -maxdepth 2 -name '*.before-*' -o -name '.dr-before-*'"));
+    }
+
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    public async Task An_SQLite_file_is_never_separated_from_its_log(bool isMount, bool isLeftOutFirst)
+    {
+        const string Pattern = "excludePaths: [{claim: data, paths: ['*.db']}]";
+        const string Count = "sqlite3 data/app.db 'SELECT count(*) FROM t' 'PRAGMA integrity_check'";
+        await using var disk = isMount ? await LoopDisk.MountAsync(Fixture, "data", "64M") : null;
+        await Fixture.ShellAsync(
+            "echo 1 >data/text; sqlite3 data/app.db 'PRAGMA journal_mode = wal' 'CREATE TABLE t (v)'"
+        );
+        if (isLeftOutFirst)
+        {
+            await InsertAsync(50);
+            Fixture.Configure(Pattern);
+        }
+        await Fixture.BackUpAsync();
+        if (!isLeftOutFirst)
+        {
+            Fixture.Configure(Pattern);
+        }
+        await InsertAsync(3000);
+
+        await RollBackAsync(isMount ? 3 : 0);
+
+        Assert.Equal($"{(isLeftOutFirst ? 3050 : 0)}\nok", await Fixture.ShellAsync(Count));
+        await UndoAsync(isMount ? 3 : 0);
+        Assert.Equal($"{(isLeftOutFirst ? 3050 : 3000)}\nok", await Fixture.ShellAsync(Count));
+
+        // It ends as in a pod that is killed, and leaves its log.
+        Task InsertAsync(int rows) =>
+            Fixture.ShellAsync(
+                $"python3 -c \"import os, sqlite3; db = sqlite3.connect('data/app.db', isolation_level=None); [db.execute('INSERT INTO t VALUES (randomblob(200))') for _ in range({rows})]; os._exit(0)\""
+            );
+    }
+
+    [Fact]
+    public async Task A_pattern_that_a_running_server_has_refused_does_not_apply_after_its_stop()
+    {
+        const string Count = $"{Applications.Psql} 'SELECT count(*) FROM item'";
+        await using var server = await Applications.StartPostgresAsync(Fixture, ["data"]);
+        await server.RunAsync($"{Applications.Psql} 'CREATE TABLE item AS SELECT 1'");
+        Fixture.Configure("excludePaths: [{claim: data, paths: [pg]}]");
+        await Fixture.RunAsync(3, "dr-service backup production");
+        await server.RunAsync($"{Applications.Psql} 'INSERT INTO item VALUES (2)'");
+        await server.KillAsync();
+        await RollBackAsync(0);
+
+        await UndoAsync(0);
+
+        await server.DockerAsync("start");
+        await server.UntilAsync("pg_isready");
+        Assert.Equal("2", await server.RunAsync(Count));
     }
 
     [Fact]
