@@ -193,7 +193,7 @@ public sealed class PruneTests : IDisposable
         var environment = ProgramEnvironment.OfProcess() with { Clock = _fixture.Points.Clock };
         var configuration = DrConfiguration.Read(_fixture.PathOf("dr.yaml"), _ => null);
         using var catalogs = new ClusterCatalogs(configuration, environment);
-        return await new PruneJob(configuration, environment, catalogs).DoAsync(
+        return await new PruneJob(configuration, environment, catalogs, new()).DoAsync(
             configuration.Clusters[0],
             _fixture.Points.Clock.GetUtcNow(),
             new Progress<RunEvent>(),

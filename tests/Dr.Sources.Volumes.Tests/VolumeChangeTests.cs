@@ -72,6 +72,17 @@ public sealed class VolumeChangeTests
         Assert.Equal(expected, VerdictOf(new(wanted, earlier, Snapshot(after), BuiltInEngines.Catalog)));
     }
 
+    [Fact]
+    public void A_loss_names_the_patterns_that_were_added_with_it()
+    {
+        var earlier = Snapshot("1000") with { LeftOut = ["*.tmp"] };
+        var fresh = Snapshot("1") with { LeftOut = ["*.tmp", "/cache"] };
+
+        var loss = new VolumeChange(Wanted(earlier), earlier, fresh, BuiltInEngines.Catalog).DescribeLoss();
+
+        Assert.EndsWith("leave out /cache", loss, StringComparison.Ordinal);
+    }
+
     private static string VerdictOf(VolumeChange change) =>
         change.FindAnomaly(isHalfRestored: false)?.Severity.ToString().ToLowerInvariant()
         ?? (change.DescribeLoss() is null ? "normal" : "warning");

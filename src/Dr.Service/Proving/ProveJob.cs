@@ -8,7 +8,8 @@ using Dr.Service.Work;
 namespace Dr.Service.Proving;
 
 /// <summary>Restores the newest point into the sandbox of this machine.</summary>
-internal sealed class ProveJob(DrConfiguration configuration, ProgramEnvironment environment) : IClusterJob
+internal sealed class ProveJob(DrConfiguration configuration, ProgramEnvironment environment, PruneGate gate)
+    : IClusterJob
 {
     public JobKind Kind => JobKind.Prove;
 
@@ -20,7 +21,11 @@ internal sealed class ProveJob(DrConfiguration configuration, ProgramEnvironment
     )
     {
         using var proof = new PointProof(configuration, cluster, ServiceIdentity.Name, environment);
-        var report = await proof.RunAsync(PointSelector.Latest, progress, cancellationToken);
+        var report = await gate.RunAsync(
+            cluster.Name,
+            () => proof.RunAsync(PointSelector.Latest, progress, cancellationToken),
+            cancellationToken
+        );
 
         return JobResult.OfCheck(report.Outcome, $"{report.Id} is {report.Headline}", report.Findings) with
         {

@@ -12,8 +12,12 @@ using Dr.Service.Work;
 namespace Dr.Service.Pruning;
 
 /// <summary>The scheduled prune. If pruning is left to another machine, checks that it happens there.</summary>
-internal sealed class PruneJob(DrConfiguration configuration, ProgramEnvironment environment, ClusterCatalogs catalogs)
-    : IClusterJob
+internal sealed class PruneJob(
+    DrConfiguration configuration,
+    ProgramEnvironment environment,
+    ClusterCatalogs catalogs,
+    PruneGate gate
+) : IClusterJob
 {
     // The other machine may prune weekly, and warns for three days before removing many points.
     private static readonly TimeSpan s_surelyLate = TimeSpan.FromDays(14);
@@ -36,7 +40,11 @@ internal sealed class PruneJob(DrConfiguration configuration, ProgramEnvironment
             return Left(await pruner.PlanAsync(environment.Clock.GetUtcNow() - s_surelyLate, cancellationToken));
         }
 
-        var report = await _prune.RunAsync(pruner, cluster, Previous(cluster, dueAt), cancellationToken);
+        var report = await gate.RunAsync(
+            cluster.Name,
+            () => _prune.RunAsync(pruner, cluster, Previous(cluster, dueAt), cancellationToken),
+            cancellationToken
+        );
         return JobResult.Of(report.Code(), PruneText.Summary(report), report.Findings);
     }
 

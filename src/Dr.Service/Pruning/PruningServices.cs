@@ -6,5 +6,5 @@ namespace Dr.Service.Pruning;
 internal static class PruningServices
 {
     public static IServiceCollection AddPruning(this IServiceCollection services) =>
-        services.AddSingleton<IClusterJob, PruneJob>().AddSingleton<HoldOperations>();
+        services.AddSingleton<PruneGate>().AddSingleton<IClusterJob, PruneJob>().AddSingleton<HoldOperations>();
 }

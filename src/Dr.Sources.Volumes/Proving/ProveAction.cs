@@ -16,7 +16,7 @@ namespace Dr.Sources.Volumes.Proving;
 /// <summary>Checks the structure of the repositories, reads a part of their data, and restores a sample of the point's files.</summary>
 internal sealed class ProveAction(VolumeTools tools, RestoreSource.FromPoint source, TimeProvider clock) : IStepAction
 {
-    // The prune that follows one proof may run beside the next one.
+    // The prune of another instance, or of a command, may run beside a proof.
     private const int MaxAttempts = 3;
     private static readonly TimeSpan s_prune = TimeSpan.FromSeconds(5);
 
