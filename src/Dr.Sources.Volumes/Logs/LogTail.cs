@@ -7,7 +7,7 @@ namespace Dr.Sources.Volumes.Logs;
 /// <summary>Reads the growing end of the logs of databases, for a backup that relies on them. Needs no identity.</summary>
 internal sealed class LogTail(SegmentReader segments, FollowerSignals followers, TimeProvider clock)
 {
-    // The log of a busy database is there at once. An idle one is confirmed only by a later index, and each look takes two requests.
+    // The log of a busy database is there at once. An idle one is confirmed only by a later index, and each poll takes two requests.
     private static readonly TimeSpan s_firstPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(2);
 

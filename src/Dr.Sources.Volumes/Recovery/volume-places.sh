@@ -86,7 +86,7 @@ return_left_out() {
 }
 
 # The same for the entries that other runs have left waiting.
-return_waiting() (
+return_waiting() {
   own=$old
   for old in "${own%"$run"}"run-????????T??????Z-??????; do
     if [ "$old" != "$own" ] && [ ! -L "$old" ] && [ -d "$old/$waiting" ]; then
@@ -94,7 +94,8 @@ return_waiting() (
       remove_if_empty
     fi
   done
-)
+  old=$own
+}
 
 # Removes the old files that the store has.
 remove_stored() {
