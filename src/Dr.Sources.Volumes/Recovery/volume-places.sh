@@ -49,7 +49,7 @@ find_in() (
 # This directory in $old says that its left-out entries are to return. If the run is abandoned or undone, the next one returns them.
 waiting=.dr-restore-waiting
 mark_waiting() {
-  [ ! -d "$old" ] || [ -L "$old" ] || mkdir -p "$old/$waiting"
+  [ ! -d "$old" ] || [ -L "$old" ] || (umask 022 && mkdir -p "$old/$waiting")
 }
 
 # Begins an inner script. `has DIRECTORY ENTRY` also holds for the log of a database file there, because both must be of one time.
