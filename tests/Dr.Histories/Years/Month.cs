@@ -33,7 +33,8 @@ internal sealed class Month(YearSite year)
         var timeline = year.Status($"-n {application}")["timeline"]!;
         var offered = timeline["backups"]!.AsArray().Where(backup => backup!["problem"] is null).ToList();
         var claims = year.Claims.Keys.Where(claim => YearSite.ApplicationOf(claim) == application).ToList();
-        var hourly = offered.Where(backup => $"{backup!["kind"]}" == "scheduled").Take(1).ToList();
+        // That of the hour before the night. The night's own capture is a scheduled one too.
+        var hourly = offered.Where(backup => ((DateTimeOffset)backup!["time"]!).UtcDateTime.Hour == 1).Take(1).ToList();
         foreach (var backup in new[] { offered[^1], Site.Pick(offered) }.Union(hourly))
         {
             claims.ForEach(claim => Compare(claim, backup!));
