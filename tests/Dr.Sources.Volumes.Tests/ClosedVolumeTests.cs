@@ -119,7 +119,7 @@ public sealed class ClosedVolumeTests : IDisposable
         await ShellAsync(
             $"stage='.dr-restore-{_run}-{directory}'; mkdir -p \"$stage/files/data\"; cd \"$stage\"; touch staged files/data/restored"
         );
-        await Volume.PlaceAsync(_host, isStored: false, Cancellation);
+        await Volume.PlaceAsync(_host, isStored: false, undone: null, Cancellation);
     }
 
     private Task<string> ShellAsync(string script) =>

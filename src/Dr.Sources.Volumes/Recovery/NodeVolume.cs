@@ -180,12 +180,18 @@ internal sealed class NodeVolume(RunId run, VolumeTarget target, string director
     }
 
     /// <param name="isStored">The store has the files that the volume has now, so they are removed.</param>
+    /// <param name="undone">The run whose left-out entries return; null unless this run is an undo.</param>
     /// <returns>The directories that have the old data.</returns>
-    public async Task<string[]> PlaceAsync(IHost host, bool isStored, CancellationToken cancellationToken) =>
+    public async Task<string[]> PlaceAsync(
+        IHost host,
+        bool isStored,
+        RunId? undone,
+        CancellationToken cancellationToken
+    ) =>
         (
             await host.RequireAsync(
                 $"put the files of {target.Snapshot.Name} into {target.Path}",
-                HostCommand.Syncing(VolumeScripts.Place, [.. Parameters, isStored ? "discard" : ""]) with
+                HostCommand.Syncing(VolumeScripts.Place, [.. Parameters, isStored ? "discard" : "", $"{undone}"]) with
                 {
                     Timeout = s_listing,
                 },

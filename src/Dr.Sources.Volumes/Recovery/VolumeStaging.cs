@@ -88,7 +88,7 @@ internal sealed class VolumeStaging(VolumeTools tools, RestoreSource.FromPoint s
             StoredPresent.Find(context, StoredClaims.Step, files) is { } present
             && await files.SurveyAsync(host, cancellationToken) is { Listing.HasData: true, Unstored: [] } state
             && await MatchesAsync(context, state, present, cancellationToken);
-        return await files.PlaceAsync(host, isStored, cancellationToken);
+        return await files.PlaceAsync(host, isStored, context.Plan.Inventory.Rollback?.Undoes, cancellationToken);
     }
 
     // What the backup of the present files has left out must stay, and all else can be undone.

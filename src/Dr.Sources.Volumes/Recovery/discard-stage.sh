@@ -13,8 +13,8 @@ elif [ -n "$mounted" ] && [ -e "$stage/placing" ] && [ ! -e "$stage/cleared" ] &
   entries "$old" -exec mv -n -t "$path" -- {} +
   rmdir "$old" 2>/dev/null || true
 fi
-# A full disk must not prevent the undo.
-mark_waiting 2>/dev/null || true
+# A full disk must not prevent the undo. That frees space first, and place-volume.sh then sets this mark or fails.
+mark_waiting "$old" 2>/dev/null || true
 if [ ! -e "$stage/adopting" ] || [ -e "$stage/placing" ]; then
   rm -rf -- "$stage"
 elif ! flock -w 60 "$stage/recovering" rm -f "$stage/staged" "$stage/recovered" "$stage/recovering"; then

@@ -1,12 +1,13 @@
 # shellcheck shell=sh
 # Follows volume-places.sh. Moves the old files of a volume to $old, and the staged ones into their place. It can be killed and repeated.
 # $1: `discard` if the store has the old files
+# $2: the id of the run that this one undoes; empty for none
 # Prints $old if old files stay.
 # shellcheck disable=SC2154 # the variables come from volume-places.sh
 set -e
 umask 077
 
-if_stored=$1
+if_stored=$1 undone=$2
 
 # Whether the volume has an entry that must be moved away. Its lost+found can stay, unless the snapshot has one too.
 is_used() {
@@ -21,7 +22,7 @@ is_used() {
 # Once the old files are in $old, nothing changes them any more.
 note_stored() {
   [ "$if_stored" != discard ] || true >"$stage/stored"
-  [ -z "$left_out" ] || mark_waiting 2>/dev/null || true
+  [ -z "$left_out" ] || mark_waiting "$old"
 }
 
 clear_mount() {
@@ -79,6 +80,7 @@ if [ ! -e "$marker" ]; then
     exit 1
   fi
   refuse_taken
+  [ -z "$undone" ] || [ -z "$left_out" ] || mark_waiting "${old%"$run"}$undone"
   printf %s "$left_out" >"$stage/left-out"
   true >"$stage/placing"
   if [ -n "$mounted" ]; then

@@ -46,10 +46,14 @@ find_in() (
   cd "$1" && shift && LC_ALL=C find . -mindepth 1 -regextype posix-extended \( -name '.dr-restore-*' -o -name '.dr-before-*' \) -prune -o "$@"
 )
 
-# This directory in $old says that its left-out entries are to return. If the run is abandoned or undone, the next one returns them.
+# This entry in $old says that its left-out entries are to return. If the run is abandoned or undone, the next one returns them.
+# On a full disk it is an empty file, which needs no block.
 waiting=.dr-restore-waiting
+
+# mark_waiting DIRECTORY
 mark_waiting() {
-  [ ! -d "$old" ] || [ -L "$old" ] || (umask 022 && mkdir -p "$old/$waiting")
+  [ -d "$1" ] && [ ! -L "$1" ] && [ ! -e "$1/$waiting" ] || return 0
+  (umask 022 && { mkdir "$1/$waiting" 2>/dev/null || touch -- "$1/$waiting"; })
 }
 
 # Begins an inner script. `has DIRECTORY ENTRY` also holds for the log of a database file there, because both must be of one time.
@@ -66,7 +70,7 @@ movable() {
   # shellcheck disable=SC2016 # the inner shell expands these
   find_in "$path" -prune \( ! -regex "${left_out:-none}" -o -exec sh -c "$has"'
     for other in .dr-before-*; do
-      [ "$other" = "${2##*/}" ] || [ ! -d "$other/$3" ] || ! has "$other" "$4" || exit 0
+      [ "$other" = "${2##*/}" ] || [ ! -e "$other/$3" ] || ! has "$other" "$4" || exit 0
     done
     has "$1" "$4"' sh "$new" "$old" "$waiting" {} \; \) "$@"
 }
@@ -82,14 +86,14 @@ return_left_out() {
       [ -d "$parent" ] && [ "$(readlink -f -- "$parent")" = "$parent" ] && ! has "$root" "$entry" || continue
       modified=$(stat -c %y "$parent") && ! mountpoint -q "$entry" && mv -nT -- "$entry" "$target" && touch -m -d "$modified" "$parent"
     done; true' sh "$path" {} +
-  rmdir "$old/$waiting" 2>/dev/null || true
+  rm -df -- "$old/$waiting" 2>/dev/null || true
 }
 
 # The same for the entries that other runs have left waiting.
 return_waiting() {
   own=$old
   for old in "${own%"$run"}"run-????????T??????Z-??????; do
-    if [ "$old" != "$own" ] && [ ! -L "$old" ] && [ -d "$old/$waiting" ]; then
+    if [ "$old" != "$own" ] && [ ! -L "$old" ] && [ -e "$old/$waiting" ]; then
       return_left_out
       remove_if_empty
     fi

@@ -94,6 +94,25 @@ public sealed class LeftOutPathTests(SharedApiServer servers) : RollbackSite(ser
     }
 
     [Theory]
+    [InlineData("! cat /dev/urandom >log; sync -f .; for n in $(seq 999); do mkdir log$n || break; done")]
+    [InlineData("mkdir log; ! seq -f log/%g 99999 | xargs touch 2>/dev/null")]
+    public async Task Those_kept_beside_the_restored_files_return_with_an_undo_on_a_full_volume(string fillUp)
+    {
+        await using var disk = await LoopDisk.MountAsync(Fixture, "data", "32M");
+        Fixture.Configure("excludePaths: [{claim: data, paths: [cache]}]");
+        await Fixture.ShellAsync("head -c 8M /dev/urandom >data/large");
+        await Fixture.BackUpAsync();
+        await Fixture.ShellAsync("cd data; mkdir -p later/cache; echo new | tee text later/cache/x");
+        await RollBackAsync(3);
+        await Fixture.ShellAsync($"cd data; {fillUp}; ! mkdir more");
+
+        await UndoAsync(0);
+
+        Assert.Equal("new", await Fixture.ShellAsync("cat data/later/cache/x"));
+        Assert.Empty(await Fixture.ShellAsync("find data -name '.dr-*'"));
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Those_that_a_failed_rollback_has_set_aside_return_with_its_undo(bool isMount)
