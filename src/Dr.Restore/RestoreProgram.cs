@@ -3,6 +3,7 @@ using Dr.Application.Configuration;
 using Dr.Application.Status;
 using Dr.Infrastructure.CommandLine;
 using Dr.Restore.Commands;
+using Dr.Sources.Kubernetes.Naming;
 
 namespace Dr.Restore;
 
@@ -57,6 +58,7 @@ internal static class RestoreProgram
             new DrillCommand(environment),
         ];
         Array.ForEach(commands, command => command.Wrapper = RescueSupport.RunAsync);
+        NameOptions.AddParsers(commands);
         // why: the wrapper reads dr.yaml and the store, and explain must work without them
         return [.. commands, new ExplainCommand(environment)];
     }

@@ -3,6 +3,7 @@ using Dr.Application.Status;
 using Dr.Infrastructure.CommandLine;
 using Dr.Service.Commands;
 using Dr.Service.Work;
+using Dr.Sources.Kubernetes.Naming;
 
 namespace Dr.Service;
 
@@ -18,7 +19,9 @@ internal static class ServiceProgram
     public static RootCommand Root(ProgramEnvironment environment) =>
         CommandLineProgram.Root(ServiceIdentity.Name, Description, Commands(environment), environment);
 
-    private static DrCommand[] Commands(ProgramEnvironment environment) =>
+    private static DrCommand[] Commands(ProgramEnvironment environment)
+    {
+        DrCommand[] commands =
         [
             new InitCommand(environment),
             new RunCommand(environment),
@@ -36,4 +39,7 @@ internal static class ServiceProgram
             new KeygenCommand(environment),
             new SetupCommand(environment),
         ];
+        NameOptions.AddParsers(commands);
+        return commands;
+    }
 }

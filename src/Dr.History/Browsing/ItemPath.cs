@@ -6,24 +6,10 @@ using Dr.Sources.Kubernetes.Comparison;
 
 namespace Dr.History.Browsing;
 
-/// <summary>What the user writes for an item or for all items below a prefix: <c>PART[:NAME]</c>.</summary>
+/// <summary>An item, or all items below a prefix: <c>PART[:NAME]</c>.</summary>
 public sealed record ItemPath(string Part, string Name)
 {
-    /// <summary>Text without a part is the name of objects, as kubectl or <c>--select</c> takes it.</summary>
-    /// <param name="parts">The names of all parts.</param>
-    public static ItemPath Parse(string text, IReadOnlyList<string> parts) =>
-        text.Split(':', 2) switch
-        {
-            [var part, var name] when !part.AsSpan().ContainsAny("/= ") => new(part, name),
-            [var part]
-                when !part.Contains('/', StringComparison.Ordinal) && Spelling.Nearest(part, parts) is not null => new(
-                part,
-                ""
-            ),
-            _ => new(RestoreParts.Objects, KubectlNames.Normalize(text)),
-        };
-
-    /// <summary>This prefix within a namespace.</summary>
+    /// <summary>This prefix within a namespace. The name of a volume already has its own.</summary>
     /// <exception cref="DrException">The part has no namespaces (<see cref="ErrorCode.Usage"/>).</exception>
     public ItemPath In(string space) =>
         (Part, Name.Split('/')) switch
@@ -36,8 +22,7 @@ public sealed record ItemPath(string Part, string Name)
             {
                 Name = $"{kind}/{space}/{name}",
             },
-            (RestoreParts.Objects, _) => this,
-            (RestoreParts.Volumes, _) => this with { Name = $"{space}/{Name}".TrimEnd('/') },
+            (RestoreParts.Objects or RestoreParts.Volumes, _) => this,
             _ => throw new DrException(
                 ErrorCode.Usage,
                 $"-n applies to objects and volumes, not to {Part}",

@@ -4,8 +4,7 @@ using Dr.History.Browsing;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Restores;
-using Dr.Modules.Topology;
-using Dr.Sources.Kubernetes.Comparison;
+using Dr.Sources.Kubernetes.Naming;
 
 namespace Dr.Restore.Commands;
 
@@ -90,10 +89,5 @@ internal sealed class ApplicationOptions
 
     /// <returns>Null unless the item is one whole namespace.</returns>
     public static string? NamespaceOf(ItemPath item) =>
-        item.Part == RestoreParts.Objects
-        && KubectlNames.Normalize(item.Name).Split('/') is [var kind, [_, ..] space]
-        && KubectlNames.Is(ApiTypes.Namespaces, kind)
-        && !space.Contains(',')
-            ? space
-            : null;
+        NameParser.Literal.Parse($"{item}") is { Kind: NameKind.Application } name ? name.Owner.Namespace : null;
 }

@@ -6,6 +6,7 @@ using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Segments;
+using Dr.Sources.Kubernetes.Naming;
 
 namespace Dr.Restore.Commands;
 
@@ -26,21 +27,22 @@ internal sealed class BrowseOptions
 
     public bool HasMoment(Invocation invocation) => _moment.Read(invocation) is not null;
 
+    public bool HasNamespace(Invocation invocation) => invocation.Value(_namespace) is not null;
+
     /// <summary>Only the parts are completed, because the names of items are encrypted.</summary>
-    public static Argument<string> Item(
-        ProgramEnvironment environment,
-        string name,
-        string description,
-        ArgumentArity arity
-    )
+    public static Argument<string> Item(ProgramEnvironment environment, string name, string description)
     {
         var item = new Argument<string>(name)
         {
             Description = description,
             HelpName = name,
-            Arity = arity,
+            Arity = ArgumentArity.ZeroOrOne,
         };
-        item.CompletionSources.Add([.. SourceModules.SourceNames(environment).Select(name => $"{name}:")]);
+        item.CompletionSources.Add([
+            "namespace/",
+            "pvc/",
+            .. SourceModules.SourceNames(environment).Select(name => $"{name}:"),
+        ]);
         return item;
     }
 
@@ -62,44 +64,82 @@ internal sealed class BrowseOptions
             ?? (doubts.Count > 0 ? ErrorCode.Degraded : null);
     }
 
+    /// <param name="point">See <see cref="NameReader.ParserAsync"/>.</param>
+    /// <param name="prefersFiles">Whether a claim means its files, and not its object.</param>
     /// <returns>Null for everything.</returns>
-    public ItemPath? PathOf(Invocation invocation, string? text)
+    public async Task<ItemPath?> ReadPathAsync(
+        Invocation invocation,
+        string? point,
+        string? text,
+        bool prefersFiles,
+        CancellationToken cancellationToken
+    )
     {
-        var path = text is null ? null : ItemPath.Parse(text, SourceModules.SourceNames(invocation.ProgramEnvironment));
-        return invocation.Value(_namespace) is { } space ? (path ?? new(RestoreParts.Objects, "")).In(space) : path;
+        var space = invocation.Value(_namespace);
+        if (text is null)
+        {
+            return space is null ? null : new ItemPath(RestoreParts.Objects, "").In(space);
+        }
+
+        var name = (await NameReader.ParserAsync(invocation, text, point, space, cancellationToken)).Parse(text);
+        var hasPart = text.StartsWith($"{name.Part}:", StringComparison.Ordinal);
+        switch (name)
+        {
+            case { Kind: NameKind.Release } when !hasPart:
+                throw NameReader.NotForReleases(invocation, name);
+            case { Kind: NameKind.Database }:
+                return new(name.Part, $"{name.Owner}/{name.Name.Split(":/", 2)[1]}".TrimEnd('/'));
+            case { Kind: NameKind.Claim, Volume: { } volume } when !hasPart && prefersFiles:
+                return new(RestoreParts.Volumes, volume);
+            case { Kind: NameKind.Claim, Volume: not null } when !hasPart:
+                invocation.Note($"{text} is the claim's object; for its files, write {name.Enclosing}/");
+                break;
+        }
+
+        var path = new ItemPath(name.Part, name.Name);
+        return space is null ? path : path.In(space);
     }
 
     public ClusterOptions ClusterOf(Invocation invocation) =>
         invocation.ReadConfiguration().Cluster(invocation.Value(_cluster));
 
     /// <summary>Finds a database on a volume, and uses a copy of it.</summary>
-    /// <param name="name">As the user wrote it, with or without its part.</param>
+    /// <param name="point">Null for the newest state.</param>
+    /// <param name="text">As the user wrote it; empty for the namespace of <c>-n</c>.</param>
     /// <returns>The exit code.</returns>
     public async Task<ErrorCode?> UseDatabaseAsync(
         Invocation invocation,
-        string point,
-        string name,
+        string? point,
+        string text,
         Func<DatabaseRequest, IDatabaseCopy, Task> use,
         CancellationToken cancellationToken
     )
     {
         const string Part = RestoreParts.Volumes;
-        var path = PathOf(invocation, name.Split(':')[0] == Part ? name : $"{Part}:{name}")!;
-        if (path.Name.Length == 0 || name.StartsWith($"{RestoreParts.MySql}:", StringComparison.Ordinal))
+        var parser = await NameReader.ParserAsync(
+            invocation,
+            text,
+            point,
+            invocation.Value(_namespace),
+            cancellationToken
+        );
+        var database = parser.ParseData(text) switch
         {
-            throw new DrException(
+            { Volume: [_, ..] volume } => volume,
+            { Kind: NameKind.Release } release => throw NameReader.NotForReleases(invocation, release),
+            _ => throw new DrException(
                 ErrorCode.Usage,
                 "no database on a volume is named",
-                "write its namespace or NAMESPACE/CLAIM; for the Rancher database, run `dr-restore get POINT mysql:SCHEMA.TABLE`"
-            );
-        }
+                "write namespace/NAME or pvc/NAMESPACE/CLAIM; for the Rancher database, run `dr-restore get mysql:SCHEMA.TABLE`"
+            ),
+        };
 
         var points = Points.ForReplay(invocation, invocation.Value(_cluster));
         var sandbox = Points.SandboxOf(invocation, invocation.Value(_cluster));
         var source = await _moment.OpenAsync(invocation, points, point, [Part], sandbox, cancellationToken);
         ErrorCode? code = null;
         var request = new DatabaseRequest(
-            path.Name,
+            database,
             source with
             {
                 Catalog = points.Catalog,
@@ -118,11 +158,12 @@ internal sealed class BrowseOptions
         }
     }
 
+    /// <param name="text">The point; null for the newest state.</param>
     /// <param name="path">What will be read; null for everything.</param>
     /// <param name="atMoment">Whether <c>--at</c> applies to this point.</param>
     public async Task<PointBrowser> OpenAsync(
         Invocation invocation,
-        string text,
+        string? text,
         ItemPath? path,
         bool atMoment,
         CancellationToken cancellationToken

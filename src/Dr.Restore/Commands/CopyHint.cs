@@ -157,6 +157,7 @@ internal static class CopyHint
     private static string? PointOf(Invocation invocation) =>
         invocation.Command is RestoreCommand restore ? restore.PointOf(invocation)
         : invocation.Command is RollbackCommand rollback ? rollback.PointOf(invocation)
+        : invocation.Command is BrowseCommand browse ? browse.PointOf(invocation) ?? PointSelector.Latest
         : invocation.Command is ListCommand or ResumeCommand or HistoryCommand ? PointSelector.Latest
         : invocation
             .Command.Arguments.OfType<Argument<string>>()

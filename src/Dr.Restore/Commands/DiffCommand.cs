@@ -23,12 +23,7 @@ internal sealed class DiffCommand : DrCommand
         );
         _after.CompletionSources.Add(PointDiff.Live);
         Arguments.Add(
-            _item = BrowseOptions.Item(
-                environment,
-                "PART[:PREFIX]",
-                "what to compare; default: everything",
-                ArgumentArity.ZeroOrOne
-            )
+            _item = BrowseOptions.Item(environment, "NAME", "what to compare, as for `ls`; default: everything")
         );
         Options.Add(_patch);
         _browse = new BrowseOptions(this, environment);
@@ -45,7 +40,13 @@ internal sealed class DiffCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var path = _browse.PathOf(invocation, invocation.Value(_item));
+        var path = await _browse.ReadPathAsync(
+            invocation,
+            null,
+            invocation.Value(_item),
+            prefersFiles: false,
+            cancellationToken
+        );
         var after = invocation.Required(_after);
         if (after == PointDiff.Live && _browse.HasMoment(invocation))
         {

@@ -9,10 +9,8 @@ using Dr.Restore.Views;
 
 namespace Dr.Restore.Commands;
 
-internal sealed class GetCommand : DrCommand
+internal sealed class GetCommand : BrowseCommand
 {
-    private readonly Argument<string> _point;
-    private readonly Argument<string> _item;
     private readonly BrowseOptions _browse;
     private readonly Option<bool> _showSecrets = new("--show-secrets")
     {
@@ -21,22 +19,22 @@ internal sealed class GetCommand : DrCommand
 
     private readonly Option<string> _table = new("--table")
     {
-        Description = "write this table as SQL, from the database in volumes:NAMESPACE or volumes:NAMESPACE/CLAIM",
+        Description = "write this table as SQL, from the database in NAME: a namespace, a claim or a database",
         HelpName = "[DATABASE.][SCHEMA.]TABLE",
     };
 
     public GetCommand(ProgramEnvironment environment)
-        : base(environment, "get", "Write one object, key, table, file or directory of a recovery point to stdout.")
-    {
-        Arguments.Add(_point = RestoreArguments.Point(environment));
-        Arguments.Add(
-            _item = BrowseOptions.Item(
+        : base(
+            environment,
+            "get",
+            "Write one object, key, table, file or directory of a backup to stdout.",
+            BrowseOptions.Item(
                 environment,
-                "PART:NAME",
-                "the item, as `ls` or kubectl names it",
-                ArgumentArity.ExactlyOne
+                "NAME",
+                "an object as kubectl names it, pvc/NAMESPACE/CLAIM/[PATH], or a name that `ls` prints"
             )
-        );
+        )
+    {
         Options.Add(_table);
         Options.Add(_showSecrets);
         _browse = new BrowseOptions(this, environment);
@@ -44,34 +42,41 @@ internal sealed class GetCommand : DrCommand
 
     public override IReadOnlyList<Example> Examples =>
         [
-            new("dr-restore get latest objects:Deployment/shop/web | kubectl apply -f -", "put one object back"),
+            new("dr-restore get latest deploy/web -n shop | kubectl apply -f -", "put one object back"),
             new("dr-restore get latest etcd:/app/settings > settings", "save the exact value of a key"),
             new(
                 "dr-restore get latest mysql:cattle.host | mariadb scratch",
                 "load a table of the Rancher database into the schema scratch"
             ),
-            new("dr-restore get latest volumes:shop/data/uploads | tar -x", "unpack a directory of a volume"),
+            new("dr-restore get pvc/shop/data/uploads | tar -x", "unpack the newest stored state of a directory"),
             new(
-                "dr-restore get latest volumes:shop --table orders --at 14:30 > orders.sql",
+                "dr-restore get namespace/shop --table orders --at 14:30 > orders.sql",
                 "save a table of an application"
             ),
         ];
 
+    protected override bool NeedsName(Invocation invocation) =>
+        invocation.Value(_table) is null || !_browse.HasNamespace(invocation);
+
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
+        var (point, name) = await ReadArgumentsAsync(invocation, cancellationToken);
         if (invocation.Value(_table) is { } table)
         {
-            return await WriteTableAsync(invocation, table, cancellationToken);
+            return await WriteTableAsync(invocation, point, name ?? "", table, cancellationToken);
         }
 
-        var path = _browse.PathOf(invocation, invocation.Required(_item))!;
-        var browser = await _browse.OpenAsync(
-            invocation,
-            invocation.Required(_point),
-            path,
-            atMoment: true,
-            cancellationToken
-        );
+        if (name is null)
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                "`get` needs the name of an item",
+                "write for example deploy/web -n shop or pvc/shop/data/uploads; `dr-restore ls` lists the names"
+            );
+        }
+
+        var path = (await _browse.ReadPathAsync(invocation, point, name, prefersFiles: false, cancellationToken))!;
+        var browser = await _browse.OpenAsync(invocation, point, path, atMoment: true, cancellationToken);
         using (var part = browser.Open(path.Part))
         {
             if (
@@ -118,15 +123,15 @@ internal sealed class GetCommand : DrCommand
             : invocation.ProgramEnvironment.RawOut;
 
     // Nothing is printed unless the dump is complete, because the output may be piped into a database.
-    private Task<ErrorCode?> WriteTableAsync(Invocation invocation, string table, CancellationToken cancellationToken)
+    private Task<ErrorCode?> WriteTableAsync(
+        Invocation invocation,
+        string? point,
+        string name,
+        string table,
+        CancellationToken cancellationToken
+    )
     {
-        return _browse.UseDatabaseAsync(
-            invocation,
-            invocation.Required(_point),
-            invocation.Required(_item),
-            WriteAsync,
-            cancellationToken
-        );
+        return _browse.UseDatabaseAsync(invocation, point, name, WriteAsync, cancellationToken);
 
         async Task WriteAsync(DatabaseRequest request, IDatabaseCopy copy)
         {

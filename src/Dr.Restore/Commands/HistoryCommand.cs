@@ -42,7 +42,7 @@ internal sealed class HistoryCommand : DrCommand
         _what = new ItemArguments(
             this,
             environment,
-            "a namespace, objects, tables (mysql:SCHEMA[.TABLE]) or keys (etcd:PREFIX); default: everything",
+            "a namespace, a claim, a database, objects, tables (mysql:SCHEMA[.TABLE]) or keys (etcd:PREFIX); default: everything",
             new ArgumentArity(0, 2)
         );
         Options.Add(_since);
@@ -63,7 +63,7 @@ internal sealed class HistoryCommand : DrCommand
         var since = invocation.Value(_since) is { } text
             ? invocation.ReadTime(text, _since.Name)
             : invocation.Clock.GetUtcNow().AddDays(-1);
-        var items = _what.Read(invocation);
+        var items = await _what.ReadAsync(invocation, ItemArguments.ToList, cancellationToken);
         if (items.Count > 1)
         {
             throw new DrException(

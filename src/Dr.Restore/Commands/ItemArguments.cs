@@ -7,6 +7,7 @@ using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Topology;
 using Dr.Sources.Kubernetes.Comparison;
+using Dr.Sources.Kubernetes.Naming;
 
 namespace Dr.Restore.Commands;
 
@@ -26,6 +27,7 @@ internal sealed class ItemArguments
         };
         _what.CompletionSources.Add([
             "namespace/",
+            "pvc/",
             .. SourceModules.PartsOf(environment).WithHistory.Select(part => $"{part}:"),
         ]);
         command.Arguments.Add(_what);
@@ -50,10 +52,46 @@ internal sealed class ItemArguments
         }
     }
 
+    /// <summary>The item that <c>restore</c> writes. The files of a volume are restored with its claim.</summary>
+    /// <exception cref="DrException">Dr would have to guess, or to restore more than is named (<see cref="ErrorCode.Usage"/>).</exception>
+    public static ItemPath ToRestore(TypedName name) =>
+        name switch
+        {
+            { Kind: NameKind.Database } or { Kind: NameKind.Files, IsWholeClaim: false, Owner.Name: not "" } =>
+                throw new DrException(
+                    ErrorCode.Usage,
+                    $"cannot restore {name.Name} alone: it is only a part of its claim",
+                    $"write {name.Enclosing} for the whole claim; `dr-restore get` reads a file, a directory or a table"
+                ),
+            { IsInferred: true } => throw new DrException(
+                ErrorCode.Usage,
+                $"cannot restore {name.Name}: the name has no type",
+                $"write {name.Enclosing}"
+            ),
+            { Kind: NameKind.Files, Name: not "" } => new(
+                RestoreParts.Objects,
+                $"{ApiTypes.Claims.Kind}/{name.Name.TrimEnd('/')}"
+            ),
+            { Part: RestoreParts.MySql, Name: [.. var schema, '.', '*'] } => new(name.Part, schema),
+            _ => new(name.Part, name.Name),
+        };
+
+    /// <summary>The item whose changes <c>history</c> lists. The transactions of a database are listed with its claim.</summary>
+    public static ItemPath ToList(TypedName name) =>
+        name.Kind == NameKind.Database
+        || name is { IsInferred: true } and ({ IsWholeClaim: true } or { Owner.Name: "" })
+            ? new(RestoreParts.Objects, name.Enclosing)
+            : new(name.Part, name.Name);
+
     public bool IsGiven(Invocation invocation) => invocation.Value(_what) is [_, ..];
 
     /// <summary>The items as they were typed. The names of objects are still to be completed.</summary>
-    public IReadOnlyList<ItemPath> Read(Invocation invocation)
+    /// <param name="resolve">Says which item a name means to the command.</param>
+    public async Task<IReadOnlyList<ItemPath>> ReadAsync(
+        Invocation invocation,
+        Func<TypedName, ItemPath> resolve,
+        CancellationToken cancellationToken
+    )
     {
         var words = invocation.Value(_what) ?? [];
         var parts = SourceModules.SourceNames(invocation.ProgramEnvironment);
@@ -74,7 +112,7 @@ internal sealed class ItemArguments
             words.Length > 1 && !words.Any(word => word.AsSpan().ContainsAny("/:="))
                 ? [.. words.Skip(1).Select(name => $"{words[0]}/{name}")]
                 : words;
-        var items = words.Select(word => ItemPath.Parse(word, parts)).ToList();
+        var items = (await ParseAsync(invocation, words, cancellationToken)).ConvertAll(name => resolve(name));
         return items.Find(item => !parts.Contains(item.Part)) is { } unknown
                 ? throw new DrException(
                     ErrorCode.Usage,
@@ -100,5 +138,34 @@ internal sealed class ItemArguments
                 }
             : item is { Part: RestoreParts.Objects } && space is not null ? item with { Name = $"namespace/{space}" }
             : item;
+    }
+
+    // -n is applied later, as kubectl does it.
+    private static async Task<List<TypedName>> ParseAsync(
+        Invocation invocation,
+        string[] words,
+        CancellationToken cancellationToken
+    )
+    {
+        var literal = new NameParser(SourceModules.SourceNames(invocation.ProgramEnvironment), StoredNames.None);
+        var names = new List<TypedName>();
+        NameParser? informed = null;
+        foreach (var word in words)
+        {
+            var name = literal.Parse(word);
+            if (name.Kind is NameKind.Item or NameKind.Release && !word.StartsWith(name.Part, StringComparison.Ordinal))
+            {
+                informed ??= await NameReader.ParserAsync(invocation, word, null, null, cancellationToken);
+                name = informed.Parse(word);
+                if (name.Kind == NameKind.Release)
+                {
+                    throw NameReader.NotForReleases(invocation, name);
+                }
+            }
+
+            names.Add(name);
+        }
+
+        return names;
     }
 }

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Dr.Errors;
 using Dr.History.Browsing;
 using Dr.Infrastructure.CommandLine;
@@ -6,44 +5,38 @@ using Dr.Infrastructure.Wording;
 
 namespace Dr.Restore.Commands;
 
-internal sealed class LsCommand : DrCommand
+internal sealed class LsCommand : BrowseCommand
 {
-    private readonly Argument<string> _point;
-    private readonly Argument<string> _item;
     private readonly BrowseOptions _browse;
 
     public LsCommand(ProgramEnvironment environment)
-        : base(environment, "ls", "List the objects, keys and tables in a recovery point.")
-    {
-        Arguments.Add(_point = RestoreArguments.Point(environment));
-        Arguments.Add(
-            _item = BrowseOptions.Item(
+        : base(
+            environment,
+            "ls",
+            "List the objects, files, keys and tables in a backup.",
+            BrowseOptions.Item(
                 environment,
-                "PART[:PREFIX]",
-                "what to list; default: everything",
-                ArgumentArity.ZeroOrOne
+                "NAME",
+                "objects as kubectl names them, pvc/NAMESPACE/CLAIM/[PATH], or PART[:PREFIX]; default: everything"
             )
-        );
-        _browse = new BrowseOptions(this, environment);
-    }
+        ) => _browse = new BrowseOptions(this, environment);
 
     public override IReadOnlyList<Example> Examples =>
         [
-            new("dr-restore ls latest deploy -n shop", "list the Deployments of one namespace"),
+            new("dr-restore ls pvc/shop/data", "list the newest stored files of a claim"),
+            new("dr-restore ls deploy -n shop", "list the Deployments of one namespace"),
             new("dr-restore ls latest etcd:/registry/configmaps/", "list keys by prefix"),
             new("dr-restore ls 2026-12-24 mysql", "list the tables with their row counts"),
         ];
 
+    protected override bool NeedsName(Invocation invocation) => false;
+
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var path = _browse.PathOf(invocation, invocation.Value(_item));
-        var browser = await _browse.OpenAsync(
-            invocation,
-            invocation.Required(_point),
-            path,
-            atMoment: true,
-            cancellationToken
-        );
+        var (point, name) = await ReadArgumentsAsync(invocation, cancellationToken);
+        // `ls POINT pvc/shop/data` lists the object, and scripts may depend on that.
+        var path = await _browse.ReadPathAsync(invocation, point, name, prefersFiles: point is null, cancellationToken);
+        var browser = await _browse.OpenAsync(invocation, point, path, atMoment: true, cancellationToken);
         var listing = await browser.ListAsync(path, cancellationToken);
         if (listing.NotOpened.Count > 0)
         {

@@ -105,19 +105,22 @@ internal sealed class MomentOptions
         };
 
     /// <summary>Opens a point for reading, with the replays that the options ask for.</summary>
+    /// <param name="text">Null for the newest state, or for that at the moment of the options.</param>
     /// <param name="parts">The parts to replay; null to ignore the options.</param>
     public async Task<RestoreSource.FromPoint> OpenAsync(
         Invocation invocation,
         ConfiguredPoints points,
-        string text,
+        string? text,
         IReadOnlyList<string>? parts,
         PointSandbox? sandbox,
         CancellationToken cancellationToken
     )
     {
         var reader = points.Opening();
+        var moment = parts is null ? null : Read(invocation) ?? (text is null ? new RestoreMoment() : null);
+        text ??= PointSelector.Latest;
         var source =
-            parts is not null && Read(invocation) is { } moment
+            parts is not null && moment is not null
                 ? await ChoiceOf(invocation, points, sandbox).ChooseAsync(text, moment, parts, cancellationToken)
                 : new RestoreSource.FromPoint(
                     await invocation.WaitForAsync(points.Reader.Description, points.OpenAsync(text, cancellationToken)),

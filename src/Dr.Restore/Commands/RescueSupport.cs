@@ -76,6 +76,7 @@ internal static class RescueSupport
                         or HistoryCommand
                         or DrillCommand
                         or ResumeCommand
+                || (invocation.Command is BrowseCommand browse && browse.PointOf(invocation) is null)
                 || invocation.Options.Any(option =>
                     option.Name is "--at" or "--at-revision" or "--with-secrets" && invocation.IsGiven(option)
                 )

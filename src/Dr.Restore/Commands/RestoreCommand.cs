@@ -5,7 +5,6 @@ using Dr.Errors;
 using Dr.History.Browsing;
 using Dr.History.Undo;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Recovery;
@@ -71,7 +70,7 @@ internal sealed class RestoreCommand : DrCommand
         _what = new ItemArguments(
             this,
             environment,
-            "namespace/NAME, KIND/NAME, KIND/NAMESPACE/NAME, kind=KIND, label=KEY=VALUE, mysql:SCHEMA or mysql:SCHEMA.TABLE",
+            "namespace/NAME, pvc/NAMESPACE/NAME, KIND/NAME, KIND/NAMESPACE/NAME, kind=KIND, label=KEY=VALUE, mysql:SCHEMA or mysql:SCHEMA.TABLE",
             ArgumentArity.ZeroOrMore
         );
         Options.Add(_from);
@@ -120,7 +119,7 @@ internal sealed class RestoreCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var items = _what.Read(invocation);
+        var items = await _what.ReadAsync(invocation, ItemArguments.ToRestore, cancellationToken);
         var state = new StateRequest(
             invocation.Value(_from),
             _moment.Read(invocation),
@@ -261,16 +260,6 @@ internal sealed class RestoreCommand : DrCommand
         CancellationToken cancellationToken
     )
     {
-        // The files of a volume are restored with its claim.
-        items =
-        [
-            .. items.Select(item =>
-                item is { Part: RestoreParts.Volumes, Name.Length: > 0 }
-                    ? new(RestoreParts.Objects, $"{ApiTypes.Claims.Kind}/{item.Name}")
-                : item is { Part: RestoreParts.MySql, Name: [.. var schema, '.', '*'] } ? item with { Name = schema }
-                : item
-            ),
-        ];
         var target = items.Any(item => item.Part == RestoreParts.Objects)
             ? await _target.FindAsync(invocation, cancellationToken)
             : null;

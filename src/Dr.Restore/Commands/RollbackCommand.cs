@@ -10,6 +10,7 @@ using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Kubernetes.Comparison;
+using Dr.Sources.Kubernetes.Naming;
 
 namespace Dr.Restore.Commands;
 
@@ -17,7 +18,8 @@ internal sealed class RollbackCommand : DrCommand
 {
     private readonly Argument<string> _what = new("APPLICATION")
     {
-        Description = "namespace/NAME, release/NAME for a Helm release, or pvc/NAME for a claim and its workload",
+        Description =
+            "namespace/NAME, release/[NAMESPACE/]NAME for a Helm release, or pvc/[NAMESPACE/]NAME for a claim and its workload",
         HelpName = "APPLICATION",
     };
     private readonly Option<string> _namespace = new("--namespace", "-n")
@@ -66,7 +68,7 @@ internal sealed class RollbackCommand : DrCommand
     public override IReadOnlyList<Example> Examples =>
         [
             new("dr-restore rollback release/gitea -n git --at 14:30", "take back a Helm upgrade and its migration"),
-            new("dr-restore rollback pvc/data-db-0 -n git --before-deletion", "take back a DROP TABLE"),
+            new("dr-restore rollback pvc/git/data-db-0 --before-deletion", "take back a DROP TABLE"),
             new("dr-restore rollback namespace/shop --at 10m --no-files", "take back a wrong apply, and keep the data"),
             new("dr-restore rollback namespace/shop --from run-20261122T031000Z-7f3a9c", "undo a rollback"),
         ];
@@ -142,21 +144,15 @@ internal sealed class RollbackCommand : DrCommand
     {
         var text = invocation.Required(_what);
         var given = invocation.Value(_namespace);
+        var name = NameParser.Literal.Parse(text);
+        var space = name.Owner.Namespace is [_, ..] own ? own : given ?? target.Namespace;
         try
         {
-            Rollback application = KubectlNames.Normalize(text).Split('/') switch
+            Rollback application = name switch
             {
-                [var kind, var space] when KubectlNames.Is(ApiTypes.Namespaces, kind) => new(space),
-                ["release", [_, ..] release] => new(given ?? target.Namespace, release),
-                ["release", var space, [_, ..] release] => new(space, release),
-                [var kind, [_, ..] claim] when KubectlNames.Is(ApiTypes.Claims, kind) => new(given ?? target.Namespace)
-                {
-                    Claim = claim,
-                },
-                [var kind, var space, [_, ..] claim] when KubectlNames.Is(ApiTypes.Claims, kind) => new(space)
-                {
-                    Claim = claim,
-                },
+                { Kind: NameKind.Application } => new(space),
+                { Kind: NameKind.Release } => new(space, name.Owner.Name),
+                { IsWholeClaim: true } => new(space) { Claim = name.Owner.Name },
                 _ => throw new FormatException("it is not a namespace, a Helm release or a claim"),
             };
             if (NamespaceMapping.CheckName(application.Namespace) != (given ?? application.Namespace))
@@ -170,11 +166,22 @@ internal sealed class RollbackCommand : DrCommand
         }
         catch (FormatException exception)
         {
-            throw new DrException(
-                ErrorCode.Usage,
-                $"cannot roll back '{text}': {exception.Message}",
-                "write namespace/NAME, release/NAME -n NAMESPACE or pvc/NAME -n NAMESPACE; `dr-restore restore WHAT --overwrite` sets single objects back"
-            );
+            throw new DrException(ErrorCode.Usage, $"cannot roll back '{text}': {exception.Message}", HintFor(name));
         }
+    }
+
+    // A rollback discards data, so Dr neither guesses a type nor widens a path to its claim.
+    private static string HintFor(TypedName name)
+    {
+        const string Objects = "`dr-restore restore WHAT --overwrite` sets single objects back";
+        return (name.Kind, name.Name.Split('/')) switch
+        {
+            (NameKind.Database or NameKind.Files, _) => $"write {name.Enclosing}, which sets back all of its data",
+            (NameKind.Item, [[_, ..] space]) when name.Part == RestoreParts.Objects =>
+                $"write namespace/{space}; {Objects}",
+            (NameKind.Item, [var first, _]) when !KubectlNames.IsShortName(first) =>
+                $"write pvc/{name.Name} for a claim, or release/{name.Name} for a Helm release; {Objects}",
+            _ => $"write namespace/NAME, release/NAMESPACE/NAME or pvc/NAMESPACE/NAME; {Objects}",
+        };
     }
 }

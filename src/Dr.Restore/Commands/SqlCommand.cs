@@ -4,17 +4,9 @@ using Dr.Infrastructure.CommandLine;
 
 namespace Dr.Restore.Commands;
 
-internal sealed class SqlCommand : DrCommand
+internal sealed class SqlCommand : BrowseCommand
 {
-    private readonly Argument<string> _point;
     private readonly BrowseOptions _browse;
-
-    private readonly Argument<string> _database = new("DATABASE")
-    {
-        Description = "NAMESPACE, NAMESPACE/CLAIM, or the name that `status` shows; with -n, CLAIM or nothing",
-        HelpName = "DATABASE",
-        Arity = ArgumentArity.ZeroOrOne,
-    };
 
     private readonly Argument<string[]> _arguments = new("ARGUMENT")
     {
@@ -24,43 +16,56 @@ internal sealed class SqlCommand : DrCommand
     };
 
     public SqlCommand(ProgramEnvironment environment)
-        : base(environment, "sql", "Open the client of an application's database on a temporary copy.")
+        : base(
+            environment,
+            "sql",
+            "Open the client of an application's database on a temporary copy.",
+            new("DATABASE")
+            {
+                Description = "its namespace, its claim, or NAMESPACE/CLAIM:/PATH; with -n, CLAIM or nothing",
+                HelpName = "DATABASE",
+                Arity = ArgumentArity.ZeroOrOne,
+            }
+        )
     {
-        Arguments.Add(_point = RestoreArguments.Point(environment));
-        Arguments.Add(_database);
         Arguments.Add(_arguments);
         _browse = new BrowseOptions(this, environment);
     }
 
     public override IReadOnlyList<Example> Examples =>
         [
-            new("dr-restore sql latest shop --at 14:30", "query the database in the namespace shop as it was then"),
-            new("dr-restore sql latest shop/data-db-0 -- --csv -c 'TABLE orders' > orders.csv", "pass options to psql"),
+            new("dr-restore sql shop --at 14:30", "query the database in the namespace shop as it was then"),
+            new("dr-restore sql pvc/shop/data-db-0 -- --csv -c 'TABLE orders' > orders.csv", "pass options to psql"),
         ];
 
-    protected override Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
+    protected override bool NeedsName(Invocation invocation) => !_browse.HasNamespace(invocation);
+
+    // The parser does not distinguish the arguments before -- from those after it.
+    protected override IReadOnlyList<string> WordsOf(Invocation invocation) =>
+        [
+            .. base.WordsOf(invocation)
+                .Concat(invocation.Value(_arguments) ?? [])
+                .SkipLast(invocation.AfterDoubleDash.Count),
+        ];
+
+    protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        // The parser does not distinguish the arguments before -- from those after it.
-        var forClient = invocation.AfterDoubleDash;
-        var names = (invocation.Value(_arguments) ?? [])
-            .Prepend(invocation.Value(_database))
-            .OfType<string>()
-            .SkipLast(forClient.Count)
-            .ToList();
-        if (names.Count > 1 || invocation.Json)
+        var words = WordsOf(invocation);
+        if (words.Count > 2 || invocation.Json)
         {
             throw new DrException(
                 ErrorCode.Usage,
-                $"sql does not take '{names.ElementAtOrDefault(1) ?? "--json"}'",
+                $"sql does not take '{words.ElementAtOrDefault(2) ?? "--json"}'",
                 "write the arguments for the client after --"
             );
         }
 
-        return _browse.UseDatabaseAsync(
+        var (point, name) = await ReadArgumentsAsync(invocation, cancellationToken);
+        return await _browse.UseDatabaseAsync(
             invocation,
-            invocation.Required(_point),
-            names.FirstOrDefault(""),
-            (_, copy) => copy.RunClientAsync(forClient, cancellationToken),
+            point,
+            name ?? "",
+            (_, copy) => copy.RunClientAsync(invocation.AfterDoubleDash, cancellationToken),
             cancellationToken
         );
     }

@@ -47,6 +47,9 @@ public static class KubectlNames
         || word.Equals($"{type.Kind}.{type.Group}", StringComparison.OrdinalIgnoreCase)
         || (s_shortNames.TryGetValue(word, out var name) ? name == type.Name : type.ShortNames.Contains(word));
 
+    /// <summary>Whether a word is the short name of a built-in type.</summary>
+    public static bool IsShortName(string word) => s_shortNames.ContainsKey(word);
+
     /// <summary>Rewrites <c>objects:KIND/NAME</c>, <c>volumes:NAMESPACE/CLAIM</c>, and <c>TYPE NAME</c> as findings print it.</summary>
     public static string Normalize(string term) =>
         term.Trim().Split(':', 2) switch
