@@ -33,33 +33,49 @@ internal static class RestoreProgram
             .. RescueOptions.Create(),
         ];
 
-    private static DrCommand[] Commands(ProgramEnvironment environment)
+    private static CommandGroup[] Commands(ProgramEnvironment environment)
     {
-        DrCommand[] commands =
+        CommandGroup[] groups =
         [
-            new StatusCommand(environment, Name),
-            new ListCommand(environment),
-            new ShowCommand(environment),
-            new LsCommand(environment),
-            new GetCommand(environment),
-            new SqlCommand(environment),
-            new DiffCommand(environment),
-            new HistoryCommand(environment),
-            new RestoreCommand(environment),
-            new RollbackCommand(environment),
-            new VerifyCommand(environment),
-            new FetchCommand(environment),
-            new InventoryCommand(environment),
-            new PreflightCommand(environment),
-            new PlanCommand(environment),
-            new RunCommand(environment),
-            new ReplaceCommand(environment),
-            new ResumeCommand(environment),
-            new DrillCommand(environment),
+            new(
+                "See what is protected",
+                [new StatusCommand(environment, Name), new ListCommand(environment), new ShowCommand(environment)]
+            ),
+            new(
+                "Undo a mistake in a running cluster",
+                [
+                    new HistoryCommand(environment),
+                    new RollbackCommand(environment),
+                    new RestoreCommand(environment),
+                    new ResumeCommand(environment),
+                ]
+            ),
+            new(
+                "Read from a backup",
+                [
+                    new LsCommand(environment),
+                    new GetCommand(environment),
+                    new SqlCommand(environment),
+                    new DiffCommand(environment),
+                    new FetchCommand(environment),
+                ]
+            ),
+            new("Test the backups", [new VerifyCommand(environment), new DrillCommand(environment)]),
+            new(
+                "Rebuild a cluster, or repair its etcd",
+                [
+                    new InventoryCommand(environment),
+                    new PreflightCommand(environment),
+                    new PlanCommand(environment),
+                    new RunCommand(environment),
+                    new ReplaceCommand(environment),
+                ]
+            ),
         ];
-        Array.ForEach(commands, command => command.Wrapper = RescueSupport.RunAsync);
+        var commands = groups.SelectMany(group => group.Commands).ToList();
+        commands.ForEach(command => command.Wrapper = RescueSupport.RunAsync);
         NameOptions.AddParsers(commands);
         // why: the wrapper reads dr.yaml and the store, and explain must work without them
-        return [.. commands, new ExplainCommand(environment)];
+        return [.. groups, new("Get help", [new ExplainCommand(environment)])];
     }
 }

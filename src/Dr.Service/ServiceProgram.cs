@@ -19,27 +19,42 @@ internal static class ServiceProgram
     public static RootCommand Root(ProgramEnvironment environment) =>
         CommandLineProgram.Root(ServiceIdentity.Name, Description, Commands(environment), environment);
 
-    private static DrCommand[] Commands(ProgramEnvironment environment)
+    private static CommandGroup[] Commands(ProgramEnvironment environment)
     {
-        DrCommand[] commands =
+        CommandGroup[] groups =
         [
-            new InitCommand(environment),
-            new RunCommand(environment),
-            new StatusCommand(environment, ServiceIdentity.Name),
-            new BackupCommand(environment),
-            new CopyCommand(environment),
-            new PruneCommand(environment),
-            new HoldCommand(environment),
-            new ReleaseCommand(environment),
-            new ProveCommand(environment),
-            new CheckCommand(environment),
-            new ToolsCommand(environment),
-            new KitCommand(environment),
-            new RbacCommand(environment),
-            new KeygenCommand(environment),
-            new SetupCommand(environment),
+            new(
+                "Back up and check",
+                [
+                    new StatusCommand(environment, ServiceIdentity.Name),
+                    new BackupCommand(environment),
+                    new ProveCommand(environment),
+                    new CheckCommand(environment),
+                ]
+            ),
+            new(
+                "Manage the stored points",
+                [
+                    new CopyCommand(environment),
+                    new PruneCommand(environment),
+                    new HoldCommand(environment),
+                    new ReleaseCommand(environment),
+                ]
+            ),
+            new(
+                "Set up and run the service",
+                [
+                    new InitCommand(environment),
+                    new RunCommand(environment),
+                    new KitCommand(environment),
+                    new ToolsCommand(environment),
+                    new KeygenCommand(environment),
+                    new RbacCommand(environment),
+                    new SetupCommand(environment),
+                ]
+            ),
         ];
-        NameOptions.AddParsers(commands);
-        return commands;
+        NameOptions.AddParsers(groups.SelectMany(group => group.Commands));
+        return groups;
     }
 }

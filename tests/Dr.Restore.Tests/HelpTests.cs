@@ -54,12 +54,8 @@ public sealed class HelpTests : IDisposable
         var run = await RunAsync("--help");
 
         Assert.Equal(0, run.ExitCode);
-        var offered = run
-            .Out.Split("Commands:\n")[1]
-            .Split("\n\n")[0]
-            .Split('\n')
-            .Select(line => line.Trim().Split(' ')[0]);
-        Assert.Equal(Commands.Select(row => row.Data), offered);
+        var offered = run.Out.Split("Options:")[0].Split('\n').Where(line => line is [' ', ' ', not ' ', ..]);
+        Assert.Equal(Commands.Select(row => row.Data).Order(), offered.Select(line => line.Split(' ')[2]).Order());
     }
 
     public void Dispose() => _fixture.Dispose();

@@ -70,7 +70,7 @@ public sealed class CommandLineProgramTests : IDisposable
                 CommandLineProgram.RunAsync(
                     program,
                     "A program for this test.",
-                    [new Outcome(environment, outcome)],
+                    [new("Commands", [new Outcome(environment, outcome)])],
                     words,
                     environment
                 ),

@@ -11,7 +11,7 @@ public static class CommandLineProgram
     public static async Task<int> RunAsync(
         string name,
         string description,
-        IReadOnlyList<DrCommand> commands,
+        IReadOnlyList<CommandGroup> groups,
         IReadOnlyList<string> arguments,
         ProgramEnvironment environment,
         params IEnumerable<Option> shared
@@ -24,7 +24,7 @@ public static class CommandLineProgram
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal => Cancel(signal, stop));
         try
         {
-            var parsed = Root(name, description, commands, environment, shared)
+            var parsed = Root(name, description, groups, environment, shared)
                 .Parse(arguments.Count == 0 ? ["--help"] : arguments, new ParserConfiguration());
             ParseErrors.ThrowIfAny(parsed, name);
             if (parsed.CommandResult.Command is DrCommand { EndsWithTerminal: false })
@@ -52,24 +52,33 @@ public static class CommandLineProgram
     }
 
     /// <summary>The command tree. Parsing with it runs nothing.</summary>
+    /// <param name="groups">In the order of the help. The last one also gets <c>completion</c>.</param>
     /// <param name="shared">Further options that every command has.</param>
     public static RootCommand Root(
         string name,
         string description,
-        IReadOnlyList<DrCommand> commands,
+        IReadOnlyList<CommandGroup> groups,
         ProgramEnvironment environment,
         params IEnumerable<Option> shared
     )
     {
         var root = new RootCommand(description);
         var help = root.Options.OfType<HelpOption>().Single();
-        help.Action = new HelpText(new HelpAction { MaxWidth = environment.Width });
+        groups =
+        [
+            .. groups.SkipLast(1),
+            groups[^1] with
+            {
+                Commands = [.. groups[^1].Commands, new CompletionCommand(environment, name)],
+            },
+        ];
+        help.Action = new HelpText(name, groups, environment.Width);
         foreach (var option in CommonOptions.Create().Concat(shared))
         {
             root.Options.Add(option);
         }
 
-        foreach (var command in commands.Append(new CompletionCommand(environment, name)))
+        foreach (var command in groups.SelectMany(group => group.Commands))
         {
             root.Subcommands.Add(command);
         }

@@ -47,7 +47,7 @@ internal sealed class InventoryCommand : DrCommand
     public override IReadOnlyList<Example> Examples =>
         [
             new(
-                "dr-restore inventory latest-proven --control-planes 10.0.1.11,10.0.1.12,10.0.1.13 --workers 10.0.1.21",
+                "dr-restore inventory latest --control-planes 10.0.1.11,10.0.1.12,10.0.1.13 --workers 10.0.1.21",
                 "name the nodes after the machines' host names"
             ),
             new(

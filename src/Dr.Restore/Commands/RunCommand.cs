@@ -45,7 +45,7 @@ internal sealed class RunCommand : DrCommand
                 "the same with its Secrets"
             ),
             new(
-                "dr-restore run latest --inventory inventory.yaml --only volumes --select PersistentVolumeClaim/shop/data",
+                "dr-restore run latest --inventory inventory.yaml --only volumes --select pvc/shop/data",
                 "restore the files of one volume; the old ones are kept beside it"
             ),
             new("dr-restore run latest --inventory inventory.yaml --table cattle.host", "restore one table"),

@@ -37,7 +37,7 @@ internal sealed class InitCommand : DrCommand
                 "configure Dr for a running cluster, with one confirmation"
             ),
             new(
-                "dr-service init --discover --service --kubeconfig admin.conf --store-directory /mnt/recovery-points",
+                "dr-service init --discover --service --kubeconfig admin.conf --store-directory /mnt/backups",
                 "also set up the packaged service"
             ),
             new(

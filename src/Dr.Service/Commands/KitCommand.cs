@@ -37,11 +37,7 @@ internal sealed class KitCommand : DrCommand
     };
 
     public KitCommand(ProgramEnvironment environment)
-        : base(
-            environment,
-            "kit",
-            "Write the rescue kit: one file with the configuration and the keys that a restore needs."
-        )
+        : base(environment, "kit", "Write the rescue kit: the configuration and the keys that a restore needs.")
     {
         Options.Add(_to);
         Options.Add(_from);
