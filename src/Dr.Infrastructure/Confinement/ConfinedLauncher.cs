@@ -89,6 +89,7 @@ public static class ConfinedLauncher
     /// <param name="channel">Null unless it is a <see cref="ConfinedClient"/>.</param>
     internal static string[] CommandFor(string folder, ConfinedPrograms programs, DescriptorChannel? channel = null) =>
         [
+            .. ReserveChannel(channel),
             Program,
             programs.AreUntrusted ? Untrusted : Trusted,
             folder,
@@ -96,6 +97,12 @@ public static class ConfinedLauncher
             string.Join(':', programs.Readable),
             $"{channel?.ChildEnd.DangerousGetHandle()}",
         ];
+
+    // Otherwise .NET may open a file of its own under that number, and crash when the channel replaces it.
+    private static string[] ReserveChannel(DescriptorChannel? channel) =>
+        channel is null || channel.ChildEnd.DangerousGetHandle() == Channel
+            ? []
+            : ["/bin/sh", "-c", $"exec \"$@\" {Channel}</dev/null", "dr-launcher"];
 
     // Most restrictions apply to the calling thread only, which is the one that executes the program.
     private static void Restrict(string folder, string[] programs, bool areUntrusted, int? channel)
