@@ -170,7 +170,7 @@ change_one_percent() {
 }
 
 prove_with_dr() {
-  "$PROGRAMS/dr-service" prove prod --json 2>prove.log | jq -e '[.rows[] | select(.database).state] == ["compared"]' >/dev/null ||
+  "$PROGRAMS/dr-service" prove prod --json --verbose 2>prove.log | jq -e '[.rows[] | select(.database).state] == ["compared"]' >/dev/null ||
     fail "Dr did not check the database" "read $WORK/prove.log"
 }
 

@@ -33,7 +33,7 @@ by_hand() {
 # The run is killed at that point: joining the nodes and verifying the cluster have no counterpart in the script.
 with_dr() {
   local started=$EPOCHREALTIME run
-  "$LAB" exec "$PROGRAMS/dr-restore" run latest --inventory inventory.yaml --yes >run.log 2>&1 &
+  "$LAB" exec "$PROGRAMS/dr-restore" run latest --inventory inventory.yaml --yes --verbose >run.log 2>&1 &
   run=$!
   until grep -q ' end kubeadm/api-servers 5 of 5' run.log; do
     kill -0 "$run" 2>/dev/null || fail "the restore ended before all API servers were ready" "read $WORK/run.log"

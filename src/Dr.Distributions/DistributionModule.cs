@@ -69,7 +69,10 @@ public sealed class DistributionModule : ISourceModule
                         .. members.Total == 0 ? [] : new[] { ("members", $"{members} vote") },
                         .. cluster.ToLines(),
                     ]
-                ),
+                )
+                {
+                    Checked = [$"{objects} objects of the point exist", .. cluster.ToChecks()],
+                },
             ]
             : [];
 }

@@ -187,7 +187,12 @@ public sealed class EtcdModule : ISourceModule
             : null;
 
     public IEnumerable<ReportLines> Describe(RestoreReport report) =>
-        report.Etcd is { } etcd ? [new(Name, Lines(etcd, report.Origin.Replaced is not null))] : [];
+        report.Etcd is { } etcd
+            ? [new(Name, Lines(etcd, report.Origin.Replaced is not null)) { Checked = [Checked(etcd)] }]
+            : [];
+
+    private static string Checked(EtcdObservation etcd) =>
+        $"{etcd.Healthy} of {HumanText.Count(etcd.Members, "etcd member")} healthy{(etcd.Hash is null ? "" : ", with the expected hash")}";
 
     private static IEnumerable<(string, string)> Lines(EtcdObservation etcd, bool isReplacement) =>
         [

@@ -64,7 +64,7 @@ public sealed class KeysModule : ISourceModule
             : null;
 
     public IEnumerable<ReportLines> Describe(RestoreReport report) =>
-        report.Keys is { } keys ? [new(Name, Lines(keys))] : [];
+        report.Keys is { } keys ? [new(Name, Lines(keys)) { Checked = [$"{keys.Files} key files read back"] }] : [];
 
     private static IEnumerable<(string, string)> Lines(KeysObservation keys) =>
         [

@@ -1,4 +1,5 @@
 using Dr.Findings;
+using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
 using Dr.Modules.Browsing;
@@ -89,5 +90,25 @@ public sealed class KubeadmModule : ISourceModule
             : null;
 
     public IEnumerable<ReportLines> Describe(RestoreReport report) =>
-        report.Kubeadm is { } kubeadm ? [new(Name, kubeadm.ToLines())] : [];
+        report.Kubeadm is { } kubeadm
+            ? [new(Name, kubeadm.ToLines()) { Checked = kubeadm.ToChecks(), Summary = RemovedNodes(report) }]
+            : [];
+
+    public bool IsDetail(Finding finding, IReadOnlyList<Finding> all) => IsRemoval(finding);
+
+    public string NameOf(RestoreItem item) => item.Name == Name ? "control plane" : item.Name;
+
+    private static bool IsRemoval(Finding finding) =>
+        finding is { IsDegrading: false, Code: Codes.Kubeadm.NodeRemoved };
+
+    private static IEnumerable<(string, string)> RemovedNodes(RestoreReport report) =>
+        report.Findings.Where(IsRemoval).Select(finding => finding.Subject).ToList() is [_, ..] nodes
+            ?
+            [
+                (
+                    "removed",
+                    $"{HumanText.Some(nodes)}; before one starts again, read `dr-restore explain {Codes.Kubeadm.NodeRemoved}`"
+                ),
+            ]
+            : [];
 }

@@ -1,5 +1,4 @@
 using Dr.Findings;
-using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
 using Dr.Modules.Browsing;
@@ -170,57 +169,13 @@ public sealed class KubernetesModule : ISourceModule
         };
     }
 
-    public PlanLines? Describe(RestorePlan plan) =>
-        plan.Objects is { Source: var source, Target: var target }
-            ? new(
-                [
-                    ("holds", $"{source.Objects} objects of Kubernetes {source.Server ?? "of an unknown version"}"),
-                    (
-                        "into",
-                        $"Kubernetes {target.Version} at {target.Server}{(plan.Inventory.RequiredObjects.Context is { } context ? $", context {context}" : "")}"
-                    ),
-                ],
-                source.CapturedAt
-            )
-            : null;
+    public PlanLines? Describe(RestorePlan plan) => ObjectsText.Describe(plan);
 
-    public IEnumerable<ReportLines> Describe(RestoreReport report) =>
-        report.Objects is { } objects ? [new(Name, Lines(objects))] : [];
+    public IEnumerable<ReportLines> Describe(RestoreReport report) => ObjectsText.Describe(report);
 
-    private static IEnumerable<(string, string)> Lines(ObjectsObservation objects) =>
-        [
-            (
-                "objects",
-                objects.AreKept
-                    ? $"as they were in {objects.Server}"
-                    : $"{objects.Objects} into {objects.Server}; {objects.Equal} as captured, field for field"
-            ),
-            .. Unless(objects.Different, "different"),
-            .. Unless(objects.Missing, "missing"),
-            .. Unless(objects.Kept, "kept as they were"),
-            .. Unless(objects.Parked, "parked"),
-            .. Unless(objects.Held, "held"),
-            .. Unless(objects.Secrets ?? 0, "Secrets restored"),
-            .. Unless(objects.MissingSecrets, "Secrets missing"),
-            .. objects.Workloads is { IsEmpty: false } workloads ? new[] { ("workloads", $"{workloads}") } : [],
-            (
-                "left out",
-                objects.LeftOut.Count == 0
-                    ? "nothing"
-                    : string.Join(
-                        ", ",
-                        objects.LeftOut.Select(rule =>
-                            $"{HumanText.Count(rule.Value, "object")} {RestoreRules.Describe(rule.Key)}{NamesOf(objects, rule.Key)}"
-                        )
-                    )
-            ),
-        ];
+    public string NameOf(RestoreItem item) => item.Name;
 
-    private static string NamesOf(ObjectsObservation objects, string rule) =>
-        rule == RestoreRules.NotSelected.Code && objects.NotSelected is { } names
-            ? $" ({string.Join(", ", names)}{(objects.LeftOut[rule] > names.Count ? " and others" : "")})"
-            : "";
+    public bool IsDetail(Finding finding, IReadOnlyList<Finding> all) => ObjectsText.IsDetail(finding, all);
 
-    private static IEnumerable<(string, string)> Unless(int count, string what) =>
-        count == 0 ? [] : [(what, $"{count}")];
+    public bool Explains(Finding finding, RestoreItem item) => ObjectItems.Explains(finding, item);
 }

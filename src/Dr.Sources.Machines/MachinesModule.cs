@@ -76,9 +76,12 @@ public sealed class MachinesModule : ISourceModule
 
     public IEnumerable<ReportLines> Describe(RestoreReport report) =>
         [
-            new(RestoreParts.Services, report.Services is { } services ? Lines(services) : []),
-            new(RestoreParts.LoadBalancer, report.LoadBalancer is { } balancer ? Lines(balancer) : []),
+            Section(RestoreParts.Services, report.Services is { } services ? Lines(services) : []),
+            Section(RestoreParts.LoadBalancer, report.LoadBalancer is { } balancer ? Lines(balancer) : []),
         ];
+
+    private static ReportLines Section(string part, IEnumerable<(string Name, string Value)> lines) =>
+        new(part, lines) { Checked = lines.Select(line => $"{line.Name} {line.Value}") };
 
     private static IEnumerable<(string, string)> Lines(ServicesObservation services) =>
         services.Groups.Select(group =>

@@ -201,5 +201,5 @@ public sealed class MySqlModule : ISourceModule
     public PlanLines? Describe(RestorePlan plan) => plan.MySql is { } mysql ? MySqlText.Lines(mysql) : null;
 
     public IEnumerable<ReportLines> Describe(RestoreReport report) =>
-        report.MySql is { } mysql ? [new(Name, MySqlText.Lines(mysql))] : [];
+        report.MySql is { } mysql ? [MySqlText.Describe(mysql)] : [];
 }

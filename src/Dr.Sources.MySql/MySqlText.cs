@@ -1,5 +1,6 @@
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Sources;
+using Dr.Modules.Topology;
 using Dr.Sources.MySql.Planning;
 
 namespace Dr.Sources.MySql;
@@ -29,10 +30,23 @@ internal static class MySqlText
         var heading = $"Schemas to be created on {target}; stop every Rancher server first";
         return plan.Tables is null
             ? new([("holds", held)], source.CapturedAt, new(heading, columns, rows))
-            : new([("holds", held), ("into", target)], source.CapturedAt);
+            : new([("holds", held)], source.CapturedAt) { Summary = [("into", target)] };
     }
 
-    public static IEnumerable<(string, string)> Lines(MySqlObservation mysql) =>
+    public static ReportLines Describe(MySqlObservation mysql) =>
+        new(RestoreParts.MySql, Lines(mysql))
+        {
+            Checked =
+            [
+                mysql.Equal is { } equal
+                    ? $"{equal} of {HumanText.Count(mysql.Tables, "table")} with the captured digest"
+                    : $"{HumanText.Count(mysql.Rows, "row")} of {HumanText.Count(mysql.Tables, "table")} counted, not compared",
+                .. mysql is { ForeignKeys: > 0, Orphans: 0 } ? ["no orphans"] : Array.Empty<string>(),
+            ],
+            Summary = (mysql.Discarded ?? []).Select(lost => ("discarded", $"{lost.Name}: {lost.Text}")),
+        };
+
+    private static IEnumerable<(string, string)> Lines(MySqlObservation mysql) =>
         [
             ("database", $"{string.Join(", ", mysql.Schemas)} on {mysql.Server}"),
             (
@@ -58,6 +72,5 @@ internal static class MySqlText
             .. mysql.Replayed is { } count
                 ? [("then replayed", HumanText.Count(count, "transaction"))]
                 : Array.Empty<(string, string)>(),
-            .. (mysql.Discarded ?? []).Select(lost => ("discarded", $"{lost.Name}: {lost.Text}")),
         ];
 }

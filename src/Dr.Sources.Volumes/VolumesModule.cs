@@ -244,5 +244,9 @@ public sealed class VolumesModule(VolumeTools tools) : IApplicationData
     public SourceVerdict? Evaluate(Manifest manifest, RestorePlan plan, RestoreReport report) =>
         VolumesReport.Evaluate(manifest, plan, report);
 
+    public PlanLines? Describe(RestorePlan plan) => VolumesReport.Describe(plan);
+
     public IEnumerable<ReportLines> Describe(RestoreReport report) => VolumesReport.Describe(report);
+
+    public string NameOf(RestoreItem item) => VolumesReport.NameOf(item.Name) ?? $"{item}";
 }

@@ -81,7 +81,7 @@ public sealed class GiteaRollbackTests : IAsyncDisposable
         var rollback = await RunAsync(3, $"dr-restore rollback {request} --kubeconfig admin.conf --yes");
 
         await AssertStateAsync(good, New, Old);
-        Assert.Matches("outcome +the application works, with the files of", rollback.Output);
+        Assert.Matches("outcome +the workloads are ready; ", rollback.Output);
         await Gitea.UpgradeAsync("comment=next");
         await Gitea.AddAsync("next");
         await UndoAsync(rollback, bad);

@@ -13,7 +13,7 @@ public sealed class RollbackDeployerTests : RollbackCluster
         "labels: {app.kubernetes.io/managed-by: Helm}, annotations: {meta.helm.sh/release-name: web, meta.helm.sh/release-namespace: shop";
 
     [Fact]
-    public async Task Fleet_in_another_cluster_needs_the_option_and_the_report_ends_with_what_to_revert()
+    public async Task Fleet_in_another_cluster_needs_the_option_and_the_report_says_what_to_revert()
     {
         await DeployMistakeAsync($"{OfRelease}, objectset.rio.cattle.io/id: default-apps-web}}");
 
@@ -21,7 +21,7 @@ public sealed class RollbackDeployerTests : RollbackCluster
         var report = (await RunAsync($"{RollBack} --suspended")).AssertExitCode(0);
 
         Assert.Matches(
-            @"Before you resume .* set deployments.apps shop/web back to old\. Only then set spec.paused",
+            @"objects.deployer .* set deployments.apps shop/web back to old\. Only then set spec.paused",
             OnOneLine(report)
         );
     }
@@ -109,7 +109,7 @@ public sealed class RollbackDeployerTests : RollbackCluster
         (await RunAsync(UndoOf(report))).AssertExitCode(0);
         await Objects.AwaitStoredAsync(Cancellation);
 
-        Assert.Matches("Before you resume .*the field manager pipeline", OnOneLine(report));
+        Assert.Matches("objects.deployer .*the field manager pipeline", OnOneLine(report));
         var history = (await RunAsync("history namespace/shop")).AssertExitCode(0);
         var rows = history.Output.Split('\n').Where(line => line.Contains("  --at", StringComparison.Ordinal));
         Assert.Collection(

@@ -17,10 +17,8 @@ public sealed class TerminalTests(SharedPoint point)
 
         Assert.True(code == 0, console);
         Assert.Contains($"Type \e[1m{Stage.Cluster}\e[0m to continue", console, StringComparison.Ordinal);
-        // why: redrawing a line starts by moving the cursor up, which only a live view does
-        Assert.Matches("\e\\[[0-9]+A", console);
-        Assert.Contains("✓", console, StringComparison.Ordinal);
-        Assert.Contains("5/5 healthy", console, StringComparison.Ordinal);
+        Assert.Matches("\e\\[K[^\n]*checking the target: [^\n]*\r\e\\[K", console);
+        Assert.Contains("5 of 5 etcd members healthy", console, StringComparison.Ordinal);
     }
 
     [Theory]

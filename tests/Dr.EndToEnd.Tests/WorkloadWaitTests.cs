@@ -184,7 +184,7 @@ public sealed class WorkloadWaitTests : IAsyncDisposable
         await SetStatusAsync("web", Ready);
         await KubectlAsync("rollout status deploy/web");
         Assert.Equal(
-            "nothing was written: the items exist already; the application works",
+            "nothing was written: the items exist already",
             $"{(await RestoreAsync(0, "deploy/web")).Json["headline"]}"
         );
         Assert.Equal("notChecked", State(await RestoreAsync(0, "deploy/web --overwrite --wait 0")));

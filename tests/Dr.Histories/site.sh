@@ -5,7 +5,7 @@
 set -euo pipefail
 umask 077
 unset http_proxy https_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY all_proxy
-export HOME=/mnt/home TMPDIR=/mnt/tmp KUBECONFIG=/mnt/admin.conf DR_CONFIG=/mnt/dr.yaml AWS_EC2_METADATA_DISABLED=true NO_COLOR=1
+export HOME=/mnt/home TMPDIR=/mnt/tmp KUBECONFIG=/mnt/admin.conf DR_CONFIG=/mnt/dr.yaml AWS_EC2_METADATA_DISABLED=true NO_COLOR=1 COLUMNS=100000
 # Short-lived .NET processes spend much of their CPU time compiling.
 export DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCounting=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 DOTNET_EnableDiagnostics=0
 export PATH=/mnt/clock/bin:$DR_PROGRAMS:/mnt/slow/bin:$DR_CACHE/etcd/3.5.16:$DR_CACHE/kubernetes/1.34.3/bin:$DR_CACHE/mariadb/10.11/bin:$DR_CACHE/restic/bin:/usr/sbin:/usr/bin

@@ -79,7 +79,7 @@ public abstract partial class TableRestoreTests
             await _tables.ExecuteAsync("UPDATE host SET name = 'changed'; INSERT IGNORE INTO account VALUES (2)");
             var start = new ProcessStartInfo(
                 Path.Combine(AppContext.BaseDirectory, "dr-restore"),
-                _tables.Arguments("overwrite: replace", "host", "account")
+                [.. _tables.Arguments("overwrite: replace", "host", "account"), "--verbose"]
             )
             {
                 WorkingDirectory = _tables.Programs.Folder,

@@ -71,7 +71,8 @@ internal sealed class ChangesProof(
                 $"proof/changes/{module.Name}",
                 $"replay the changes since {earlier.Id}",
                 () => EvaluateAsync(module, earlier, point, cancellationToken),
-                result => result.FirstOrDefault()?.Message ?? "equal to the point"
+                result => result.FirstOrDefault()?.Message ?? "equal to the point",
+                Phases.Replay
             );
             findings.AddRange(found);
             covered.AddRange(

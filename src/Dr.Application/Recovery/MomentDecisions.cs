@@ -20,7 +20,7 @@ public static class MomentDecisions
                     "segments",
                     $"{count} exist, but were not verified",
                     "a plan reads a sample of a long chain; a run verifies every header before it starts, and the data when it replays it"
-                ),
+                ).AsDetail(),
             ]
             : [];
 
@@ -52,6 +52,6 @@ public static class MomentDecisions
                         : $"that of point {point.Point.Id}, {RestoreMoment.Text(SourceMoment.ForPoint(module.Name, point.Point).Reached)}",
                     point.Request.Moments.GetValueOrDefault(module.Name)?.Shortfall
                         ?? "no later changes of it are stored"
-                )
+                ).AsDetail()
             : [];
 }

@@ -29,7 +29,12 @@ public sealed class ArtifactSealer(
         var key = layout.InPoint(id, relativeKey);
         var step = $"seal/{artifact.Name}";
         var readers = artifact.Recipients ?? recipients;
-        progress.Report(new RunEvent(step, RunEventKind.Started, $"capture and seal {artifact.Name}"));
+        progress.Report(
+            new RunEvent(step, RunEventKind.Started, $"capture and seal {artifact.Name}")
+            {
+                Phase = Phases.BackUpCluster,
+            }
+        );
         var digests = await SealWithRetriesAsync(key, artifact, readers, step, cancellationToken);
         progress.Report(
             new RunEvent(step, RunEventKind.Ended, $"{digests.PlainSize} bytes sealed into {digests.StoredSize}")

@@ -26,7 +26,15 @@ public sealed record ProofOutcome(bool? Passed, ErrorCode? Code, string Headline
                     or { IsData: true, State: SourceProofState.Empty or SourceProofState.NotTried }
         );
         var unusable = Clauses(rows.Where(row => row.IsUnusableItem()));
-        var onlyRead = Clauses(rows.Where(row => row.State == SourceProofState.OnlyRead));
+        var read = rows.Where(row => row.State == SourceProofState.OnlyRead).ToLookup(row => row.Database is not null);
+        var onlyRead =
+            Clauses(read[false])
+            + read[true].Count() switch
+            {
+                0 => "",
+                1 => "; 1 database only read",
+                var count => $"; {count} databases only read",
+            };
         ProofOutcome outcome =
             isDamaged ? new(false, ErrorCode.Damaged, "DAMAGED: the restored data differs from the backup")
             : obstacle is not null ? new(null, ErrorCode.Degraded, $"NOT PROVEN: {Describe(obstacle)}{unusable}")

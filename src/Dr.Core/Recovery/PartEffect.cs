@@ -9,4 +9,7 @@ public sealed record PartEffect(bool HasWritten)
 
     /// <inheritdoc cref="ApplicationHealth.FilesAsOf"/>
     public DateTimeOffset? FilesAsOf { get; init; }
+
+    public static bool AnyHasWritten(IReadOnlyList<PartEffect> effects) =>
+        effects.Count == 0 || effects.Any(effect => effect.HasWritten);
 }

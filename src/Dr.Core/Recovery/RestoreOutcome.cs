@@ -17,14 +17,17 @@ public sealed record RestoreOutcome(ErrorCode? Code, string Headline)
         params IReadOnlyList<PartEffect> effects
     )
     {
-        var items = OfItems(rows, findings, hasWritten: effects.Count == 0 || effects.Any(effect => effect.HasWritten));
+        var items = OfItems(rows, findings, PartEffect.AnyHasWritten(effects));
         var application = HealthOf(rows, effects, items.Code);
+        var reason = IsExplained(application, rows) ? "" : $": {application?.Reason}";
         var headline = (items.Code, application?.State) switch
         {
-            (_, null) or (ErrorCode.Damaged, _) => items.Headline,
-            (null, ApplicationState.DoesNotWork) => $"{application}",
-            (null, _) or (_, ApplicationState.NotChecked) => $"{items.Headline}; {application}",
-            _ => $"{application}; {Shortfall(rows)}",
+            (_, null) or (ErrorCode.Damaged, _) or (null, ApplicationState.Works) => items.Headline,
+            (_, ApplicationState.Works) => $"the workloads are ready; {Shortfall(rows)}",
+            (_, ApplicationState.NotChecked) when reason.Length == 0 => items.Headline,
+            (_, ApplicationState.NotChecked) => $"{items.Headline}; the application is not known to work{reason}",
+            (null, _) => $"the application does not work{reason}",
+            _ => $"the application does not work{reason}; {Shortfall(rows)}",
         };
         return items with { Headline = headline, Application = application };
     }
@@ -63,6 +66,13 @@ public sealed record RestoreOutcome(ErrorCode? Code, string Headline)
             _ => "not restored",
         };
 
+    // The report gives the reason of each row.
+    private static bool IsExplained(ApplicationHealth? application, IReadOnlyList<RestoreItem> rows) =>
+        rows.Any(row =>
+            row.State > ItemState.Older
+            && application?.Reason?.Contains($"{row.Name} ", StringComparison.Ordinal) == true
+        );
+
     private static RestoreOutcome OfItems(
         IReadOnlyList<RestoreItem> rows,
         IReadOnlyList<Finding> findings,
@@ -71,7 +81,7 @@ public sealed record RestoreOutcome(ErrorCode? Code, string Headline)
     {
         if (findings.Any(finding => finding.IsDamage))
         {
-            return new(ErrorCode.Damaged, "DAMAGED: this is not what was captured, see the findings");
+            return new(ErrorCode.Damaged, "DAMAGED: this is not what was captured");
         }
 
         if (rows.Count == 0)
@@ -106,9 +116,9 @@ public sealed record RestoreOutcome(ErrorCode? Code, string Headline)
     {
         var missed = rows.Where(row => row.State != ItemState.Reached)
             .CountBy(row => row.State)
-            .Select(group => $"{group.Value} {Describe(group.Key)}")
+            .Select(group => $"{group.Value} {(group.Value == 1 ? "item is" : "items are")} {Describe(group.Key)}")
             .ToList();
-        return missed.Count > 0 ? $"{string.Join(", ", missed)}; see the items" : "see the findings";
+        return missed.Count > 0 ? string.Join(", ", missed) : "there are warnings";
     }
 
     private static ApplicationHealth? HealthOf(

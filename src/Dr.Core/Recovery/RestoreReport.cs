@@ -22,6 +22,10 @@ public sealed record RestoreReport : Sectioned
     /// <inheritdoc cref="RestoreOutcome.Application"/>
     public ApplicationHealth? Application { get; init; }
 
+    /// <inheritdoc cref="PartEffect.HasWritten"/>
+    [JsonIgnore]
+    public bool HasWritten { get; init; } = true;
+
     /// <summary>An item was not reached, or there are warnings: exit code 3. Preflight findings do not count.</summary>
     public bool Degraded { get; init; }
 
@@ -37,6 +41,10 @@ public sealed record RestoreReport : Sectioned
 
     /// <summary>The total of all steps, over all processes of the run.</summary>
     public required double Seconds { get; init; }
+
+    /// <summary>From the stop of the workloads until they had stayed ready. Null if none were stopped, and after a resume.</summary>
+    [JsonIgnore]
+    public double? DownSeconds { get; init; }
 
     /// <summary>Until the control plane and the nodes were up. Null, like <see cref="Applications"/>, unless a rebuild has restored volumes.</summary>
     public double? ControlPlaneSeconds { get; init; }
@@ -74,6 +82,7 @@ public sealed record RestoreReport : Sectioned
             Rows = rows,
             Headline = outcome.Headline,
             Application = outcome.Application,
+            HasWritten = PartEffect.AnyHasWritten(effects),
             Degraded = outcome.Code is not null,
             Damaged = outcome.Code == ErrorCode.Damaged,
         };

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Dr.Runs;
 
 /// <summary>A progress event of a long run. Nothing may depend on it.</summary>
@@ -10,4 +12,8 @@ public sealed record RunEvent(string Step, RunEventKind Kind, string Text, long?
 {
     /// <summary>The recent rate; null if the step does not measure it.</summary>
     public long? BytesPerSecond { get; init; }
+
+    /// <summary>One of <see cref="Phases"/>, at the start of a step that begins it; otherwise null.</summary>
+    [JsonIgnore]
+    public string? Phase { get; init; }
 }

@@ -4,15 +4,17 @@ namespace Dr.Runs;
 public static class StepReporter
 {
     /// <param name="report">Formats the result.</param>
+    /// <param name="phase">See <see cref="RunEvent.Phase"/>.</param>
     public static async Task<T> StepAsync<T>(
         this IProgress<RunEvent> progress,
         string step,
         string title,
         Func<Task<T>> work,
-        Func<T, string> report
+        Func<T, string> report,
+        string? phase = null
     )
     {
-        progress.Report(new RunEvent(step, RunEventKind.Started, title));
+        progress.Report(new RunEvent(step, RunEventKind.Started, title) { Phase = phase });
         try
         {
             var result = await work();

@@ -8,6 +8,7 @@ using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.Etcd.Capture;
 using Dr.Sources.Etcd.Changes;
 using Dr.Sources.Etcd.Planning;
@@ -18,6 +19,8 @@ namespace Dr.Distributions.Recovery;
 internal sealed class StageAction(RebuildSession session, RestoreSource.FromPoint source) : IStepAction
 {
     public string Name => DistributionSteps.Stage;
+
+    public string Phase => Phases.Prepare;
 
     public bool IsPreparation => true;
 

@@ -8,6 +8,7 @@ public static class CommonOptions
     public const string Config = "--config";
     public const string Json = "--json";
     public const string Quiet = "--quiet";
+    public const string Verbose = "--verbose";
 
     public static IEnumerable<Option> Create() =>
         [
@@ -19,5 +20,10 @@ public static class CommonOptions
             },
             new Option<bool>(Json) { Description = "print the result as one JSON document", Recursive = true },
             new Option<bool>(Quiet, "-q") { Description = "no progress on stderr", Recursive = true },
+            new Option<bool>(Verbose, "-v")
+            {
+                Description = "print every step and detail; also with DR_VERBOSE=1",
+                Recursive = true,
+            },
         ];
 }

@@ -24,6 +24,7 @@ internal sealed class Confirmation(ProgramEnvironment environment)
         EnsureInteractive();
         var console = Consoles.ForProgress(environment);
         consequences(console);
+        console.WriteLine();
         console.Markup($"Type [bold]{Markup.Escape(word)}[/] to continue: ");
         // ReadLine cannot be cancelled by Ctrl+C.
         var answer = await Task.Run(environment.In.ReadLine, CancellationToken.None).WaitAsync(cancellationToken);

@@ -2,10 +2,10 @@ using Spectre.Console;
 
 namespace Dr.Infrastructure.CommandLine;
 
-/// <summary>Consoles for text output: coloured on a terminal that supports it, otherwise plain and unwrapped.</summary>
+/// <summary>Consoles for text output: coloured on a terminal that supports it, otherwise plain.</summary>
 internal static class Consoles
 {
-    // why: a pipe has no width, and a wrapped line cannot be grepped
+    // why: a pipe has no width, and a wrapped row of a table cannot be grepped
     private const int Unwrapped = 4096;
 
     /// <summary>Writes a complete result. If the output is piped, trailing table padding is removed.</summary>
@@ -43,7 +43,7 @@ internal static class Consoles
                         ? ColorSystemSupport.Standard
                         : ColorSystemSupport.NoColors,
                 Interactive = isTerminal ? InteractionSupport.Yes : InteractionSupport.No,
-                Out = new AnsiConsoleOutput(writer),
+                Out = new TextOutput(writer, isTerminal, environment.TextWidth(isTerminal)),
             }
         );
         console.Profile.Width = isTerminal ? environment.Width : Unwrapped;

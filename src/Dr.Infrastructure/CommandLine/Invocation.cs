@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine.Progress;
+using Dr.Infrastructure.CommandLine.Screens;
 using Dr.Json;
 using Dr.Runs;
 using Dr.Segments;
@@ -34,6 +35,11 @@ public sealed class Invocation(ParseResult parsed, ProgramEnvironment environmen
         [.. parsed.Tokens.Select(token => token.Value).SkipWhile(word => word != "--").Skip(1)];
 
     public bool Json => parsed.GetValue<bool>(CommonOptions.Json);
+
+    public bool IsVerbose => parsed.GetValue<bool>(CommonOptions.Verbose) || environment.Variable("DR_VERBOSE") == "1";
+
+    /// <summary>Lists the problems of a result as briefly as the user wants them.</summary>
+    public ProblemList Problems => new(IsVerbose);
 
     private bool Quiet => parsed.GetValue<bool>(CommonOptions.Quiet);
 
@@ -83,16 +89,16 @@ public sealed class Invocation(ParseResult parsed, ProgramEnvironment environmen
     }
 
     /// <summary>Prints a line on stderr, also with <c>--quiet</c>.</summary>
-    public void Note(string text) => environment.Error.WriteLine(TerminalText.Escape(text));
+    public void Note(string text) => environment.WriteMessage("", text);
 
     /// <summary>Progress as plain lines, for a command that also asks a question.</summary>
     public IProgress<RunEvent> LineProgress =>
-        new LineProgress(Quiet ? TextWriter.Null : environment.Error, environment.Clock);
+        Own(ProgressView.Create(environment with { IsErrorTerminal = false }, Quiet, IsVerbose));
 
     /// <summary>Runs the work and shows its progress on stderr.</summary>
     public async Task<T> WithProgressAsync<T>(Func<IProgress<RunEvent>, Task<T>> work)
     {
-        await using var progress = await ProgressView.CreateAsync(environment, Quiet);
+        await using var progress = ProgressView.Create(environment, Quiet, IsVerbose);
         return await work(progress);
     }
 
@@ -102,14 +108,14 @@ public sealed class Invocation(ParseResult parsed, ProgramEnvironment environmen
         var late = Task.Delay(s_timeout, environment.Clock, CancellationToken.None);
         if (await Task.WhenAny(answer, late) == late && !Quiet)
         {
-            environment.Error.WriteLine($"still waiting for {whom}: it is slow or not responding");
+            Note($"still waiting for {whom}: it is slow or not responding");
         }
 
         return await answer;
     }
 
     /// <summary>Prints a warning on stderr, also with <c>--quiet</c>.</summary>
-    public void Warn(string text) => environment.Error.WriteLine($"warning: {TerminalText.Escape(text)}");
+    public void Warn(string text) => environment.WriteMessage("warning: ", text);
 
     /// <summary>Prints the result as JSON or as text.</summary>
     public void Write<T>(T document, Action<IAnsiConsole> text)
@@ -172,7 +178,7 @@ public sealed class Invocation(ParseResult parsed, ProgramEnvironment environmen
         new Confirmation(environment).AskAsync(consequences, word, cancellationToken);
 
     private void NoteRetry(string text) =>
-        new LineProgress(environment.Error, environment.Clock).Report(
+        new StepLines(environment.Error, environment.Clock).Report(
             new RunEvent("store", RunEventKind.Progressed, text)
         );
 }

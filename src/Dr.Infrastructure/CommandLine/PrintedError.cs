@@ -60,10 +60,10 @@ internal sealed record PrintedError(ErrorCode Code, string Message, string Hint,
             output.WriteLine(System.Text.Json.JsonSerializer.Serialize(document, DrJson.Options));
         }
 
-        environment.Error.WriteLine($"error: {TerminalText.Escape(Message)}");
+        environment.WriteMessage("error: ", Message);
         if (Hint.Length > 0)
         {
-            environment.Error.WriteLine($"hint: {TerminalText.Escape(Hint)}");
+            environment.WriteMessage("hint: ", Hint);
         }
 
         if (environment.Variable("DR_DEBUG") == "1")

@@ -1,3 +1,5 @@
+using Dr.Infrastructure.CommandLine.Progress;
+using Dr.Infrastructure.CommandLine.Screens;
 using Dr.Randomness;
 
 namespace Dr.Infrastructure.CommandLine;
@@ -5,6 +7,8 @@ namespace Dr.Infrastructure.CommandLine;
 /// <summary>A program's streams, environment, clock and random source. Tests supply their own.</summary>
 public sealed record ProgramEnvironment
 {
+    private const int WidthOfPipe = 100;
+
     /// <summary>Results only.</summary>
     public required TextWriter Out { get; init; }
 
@@ -58,7 +62,27 @@ public sealed record ProgramEnvironment
             Random = new SystemRandomSource(),
         };
 
+    /// <summary>Where messages are wrapped: at <c>$COLUMNS</c>, at the edge of the terminal, or else at 100 columns.</summary>
+    public int TextWidth(bool isTerminal)
+    {
+        if (int.TryParse(Variable("COLUMNS"), out var columns) && columns > 0)
+        {
+            return columns;
+        }
+
+        return isTerminal ? Width : WidthOfPipe;
+    }
+
     public string PathOf(string path) => Path.GetFullPath(path, Directory);
+
+    /// <summary>Prints a wrapped message on stderr.</summary>
+    internal void WriteMessage(string prefix, string text)
+    {
+        // A terminal may show a line of progress.
+        var erase = IsErrorTerminal && Variable("TERM") != "dumb" ? LivePhases.Erase : "";
+        var indent = Math.Max(prefix.Length, 2);
+        Error.WriteLine(erase + string.Join('\n', TextWrap.Lines(prefix, text, indent, TextWidth(IsErrorTerminal))));
+    }
 
     private static int WidthOfTerminal() =>
         System.Console.IsOutputRedirected && System.Console.IsErrorRedirected

@@ -1,4 +1,5 @@
 using Dr.Findings;
+using Dr.Infrastructure.CommandLine.Screens;
 using Spectre.Console;
 
 namespace Dr.Infrastructure.CommandLine;
@@ -56,32 +57,7 @@ public static class Tables
         }
 
         console.Heading("Findings");
-        console.FindingLines(findings);
+        var problems = new ProblemList(isComplete: true).Of(findings).OrderByDescending(problem => problem.Severity);
+        console.Show(new Screen { Problems = [.. problems] });
     }
-
-    /// <summary>The same without a heading.</summary>
-    public static void FindingLines(this IAnsiConsole console, IEnumerable<Finding> findings)
-    {
-        var distinct = findings
-            .OrderByDescending(finding => finding.Severity)
-            .DistinctBy(finding => (finding.Code, finding.Subject, finding.Message));
-        foreach (var finding in distinct)
-        {
-            console.MarkupLine(
-                $"{Mark(finding.Severity)} {Markup.Escape($"{finding.Code} {finding.Subject}: {finding.Message}")}"
-            );
-            if (finding.Hint.Length > 0)
-            {
-                console.MarkupLine($"          [grey]hint: {Markup.Escape(finding.Hint)}[/]");
-            }
-        }
-    }
-
-    private static string Mark(Severity severity) =>
-        severity switch
-        {
-            Severity.Critical => "[red]critical[/] ",
-            Severity.Warning => "[yellow]warning[/]  ",
-            _ => "[blue]notice[/]   ",
-        };
 }

@@ -26,5 +26,8 @@ public sealed record ObjectName(ResourceType Type, string? Namespace, string Nam
     }
 
     /// <summary><c>deployments.apps shop/web</c>, <c>nodes worker-1</c>.</summary>
+    /// <summary>As commands accept it: <c>Deployment/shop/web</c>.</summary>
+    public string ToPath() => Namespace is null ? $"{Type.Kind}/{Name}" : $"{Type.Kind}/{Namespace}/{Name}";
+
     public override string ToString() => Namespace is null ? $"{Type.Name} {Name}" : $"{Type.Name} {Namespace}/{Name}";
 }

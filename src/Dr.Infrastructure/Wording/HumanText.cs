@@ -50,6 +50,16 @@ public static class HumanText
 
     public static string Count(long count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
 
+    /// <summary>The first few names, and how many others there are.</summary>
+    public static string Some(IEnumerable<string> names)
+    {
+        const int Named = 3;
+        var all = names.Distinct().ToList();
+        return all.Count <= Named + 1
+            ? string.Join(", ", all)
+            : $"{string.Join(", ", all.Take(Named))} and {all.Count - Named} more";
+    }
+
     /// <summary>For example <c>1.2 GiB of 4.0 GiB, 20 MiB/s, 2m 20s left</c>, without what is unknown.</summary>
     public static string Transfer(long done, long? total, long? bytesPerSecond)
     {

@@ -40,6 +40,12 @@ public sealed record ClusterObservation(
             .. VolumesNotRestored.Count == 0 ? [] : new[] { ("volumes NOT restored", $"{VolumesNotRestored.Count}") },
         ];
 
+    public IEnumerable<string> ToChecks() =>
+        [
+            $"{Nodes.Ready} of {Nodes.Total} nodes and {Workloads.Ready} of {Workloads.Total} workloads ready",
+            .. Probe == ProbeResult.Passed ? ["a new pod reached a Service"] : Array.Empty<string>(),
+        ];
+
     public IEnumerable<RestoreItem> ToRows(string part) =>
         [
             new RestoreItem(part, part)

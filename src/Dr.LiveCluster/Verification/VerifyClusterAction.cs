@@ -2,6 +2,7 @@ using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.LiveCluster.Rebuild;
 using Dr.Recovery.Running;
+using Dr.Runs;
 
 namespace Dr.LiveCluster.Verification;
 
@@ -9,6 +10,8 @@ namespace Dr.LiveCluster.Verification;
 public sealed class VerifyClusterAction(string name, IRebuiltCluster cluster) : IStepAction
 {
     public string Name => name;
+
+    public string Phase => Phases.Verify;
 
     public bool RerunOnResume => true;
 

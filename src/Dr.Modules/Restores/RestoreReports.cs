@@ -28,6 +28,7 @@ public static class RestoreReports
                 }),
             ],
             Seconds = Span(entries),
+            DownSeconds = DownSeconds(steps, entries),
             EstimatedSeconds = plan.EstimatedSeconds,
             Findings = [.. entries.SelectMany(entry => entry.Outcome?.Findings ?? []).Union(plan.Notices)],
             OutcomeFindings = [.. evaluated.Distinct()],
@@ -38,6 +39,16 @@ public static class RestoreReports
     public static T? FactsOf<T>(this IReadOnlyList<JournalEntry> entries, string step)
         where T : class =>
         entries.FirstOrDefault(entry => entry.Step == step)?.Outcome?.Facts?.Deserialize<T>(DrJson.Line);
+
+    private static double? DownSeconds(Dictionary<string, RestoreStep> steps, IReadOnlyList<JournalEntry> entries)
+    {
+        List<JournalEntry> Before(PlanBarrier barrier) =>
+            [.. entries.Where(entry => steps[entry.Step].HoldsUp.Contains(barrier))];
+
+        var stops = Before(PlanBarrier.ServicesStopped);
+        var waits = Before(PlanBarrier.WorkloadsAwaited);
+        return stops.Count > 0 && waits.Count > 0 ? Span([.. stops, .. waits]) : null;
+    }
 
     private static double Span(IReadOnlyList<JournalEntry> entries) =>
         entries.Count == 0

@@ -14,6 +14,8 @@ public sealed class WithoutDeadWorkers(IStepAction action) : IStepAction
 {
     public string Name => action.Name;
 
+    public string? Phase => action.Phase;
+
     public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

@@ -105,18 +105,13 @@ public interface ISourceModule
 
     /// <summary>Its sections of a report, as lines for people.</summary>
     IEnumerable<ReportLines> Describe(RestoreReport report);
+
+    /// <summary>How a plan or a report names one of its items. Commands accept that name.</summary>
+    string NameOf(RestoreItem item) => $"{item}";
+
+    /// <summary>Whether a finding is routine, or repeats a line or another finding. Only <c>--verbose</c> shows such a finding.</summary>
+    bool IsDetail(Finding finding, IReadOnlyList<Finding> all) => false;
+
+    /// <summary>Whether a finding is a reason why an item that stands for many, such as the Secrets, was not reached.</summary>
+    bool Explains(Finding finding, RestoreItem item) => false;
 }
-
-/// <param name="Lines">Each a label and a value.</param>
-public sealed record ReportLines(string Part, IEnumerable<(string Name, string Value)> Lines);
-
-/// <param name="Lines">Each a label and a value.</param>
-/// <param name="CapturedAt">Of its data; null if that is unknown.</param>
-public sealed record PlanLines(
-    IEnumerable<(string Name, string Value)> Lines,
-    DateTimeOffset? CapturedAt = null,
-    PlanTable? Table = null
-);
-
-/// <param name="Columns">A title that begins with <c>&gt;</c> is right-aligned.</param>
-public sealed record PlanTable(string Heading, string[] Columns, IEnumerable<string[]> Rows);

@@ -36,12 +36,12 @@ internal sealed class BatchRestore(Invocation invocation, string runs)
             );
             if (consent is null)
             {
-                invocation.Write(preview, console => preview.ShowPlans(console, invocation.Modules()));
+                invocation.Write(preview, console => preview.ShowPlans(console, invocation));
                 return null;
             }
 
             await invocation.ConfirmAsync(
-                console => preview.ShowPlans(console, invocation.Modules()),
+                console => preview.ShowPlans(console, invocation),
                 $"{request.Cluster}",
                 cancellationToken
             );
@@ -104,7 +104,7 @@ internal sealed class BatchRestore(Invocation invocation, string runs)
         var resume = string.Join(' ', [$"dr-restore resume {batch.Run}", .. RescueOptions.Repeat(invocation)]);
         invocation.Note($"run: {batch.Run}; if it is interrupted, run `{resume}`");
         var report = await EachAsync(batch, RestoreAsync, cancellationToken) with { Run = batch.Run, Resume = resume };
-        invocation.Write(report, report.Show);
+        invocation.Write(report, console => report.Show(console, runs, invocation));
         return report.Outcome;
 
         async Task<BatchResult> RestoreAsync(BatchEntry entry, RestoreComposition composition)

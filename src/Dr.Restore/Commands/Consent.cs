@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Dr.Application.Configuration;
 using Dr.Infrastructure.CommandLine;
 using Dr.Recovery;
 using Dr.Restore.Views;
@@ -28,7 +27,7 @@ internal sealed class Consent
         invocation.Value(_yes)
             ? Task.CompletedTask
             : invocation.ConfirmAsync(
-                console => PlanText.WriteConsequences(console, plan, invocation.Modules()),
+                console => PlanText.Write(console, plan, invocation),
                 $"{plan.Inventory.Cluster}",
                 cancellationToken
             );

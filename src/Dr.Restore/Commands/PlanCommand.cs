@@ -1,8 +1,6 @@
 using System.CommandLine;
-using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
-using Dr.Modules.Sources;
 using Dr.Recovery;
 using Dr.Restore.Views;
 using Spectre.Console;
@@ -64,16 +62,11 @@ internal sealed class PlanCommand : DrCommand
             ? _origin.Replacing(invocation, members)
             : await _origin.ReadAsync(invocation, composition, inventory, only, cancellationToken);
         var plan = await composition.PlanAsync(inventory, source, only, cancellationToken);
-        invocation.Write(plan, console => Show(console, plan, invocation.Modules(), invocation.Value(_diagram)));
+        invocation.Write(plan, console => Show(console, plan, invocation, invocation.Value(_diagram)));
         return null;
     }
 
-    private static void Show(
-        IAnsiConsole console,
-        RestorePlan plan,
-        IReadOnlyList<ISourceModule> modules,
-        bool isDiagram
-    )
+    private static void Show(IAnsiConsole console, RestorePlan plan, Invocation invocation, bool isDiagram)
     {
         if (isDiagram)
         {
@@ -82,6 +75,6 @@ internal sealed class PlanCommand : DrCommand
             return;
         }
 
-        PlanText.Write(console, plan, modules);
+        PlanText.Write(console, plan, invocation);
     }
 }

@@ -75,7 +75,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
     /// <summary>Prints the plan of a dry run, and returns its outcome.</summary>
     public ErrorCode? Show(RestorePlan plan)
     {
-        invocation.Write(plan, console => PlanText.Write(console, plan, invocation.Modules()));
+        invocation.Write(plan, console => PlanText.Write(console, plan, invocation));
         return null;
     }
 
@@ -130,7 +130,8 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         try
         {
             var report = await ExecuteAsync(restore);
-            invocation.Write(report, console => RestoreText.Write(console, report, invocation.Modules()));
+            var file = RunFolder.Find(RunsFolder, report.Run).Folder.ReportFile;
+            invocation.Write(report, console => RestoreText.Write(console, report, file, invocation));
             return report.Outcome;
         }
         catch (RunPausedException pause)

@@ -1,7 +1,8 @@
 using System.Text.Json.Serialization;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
-using Dr.Modules.Sources;
+using Dr.Infrastructure.CommandLine.Screens;
+using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Spectre.Console;
@@ -32,84 +33,65 @@ internal sealed record BatchReport(ClusterName Cluster, IReadOnlyList<BatchResul
 
     public static RestoreItem RowOf(string application) => new(RestoreParts.Objects, $"namespace/{application}");
 
-    public void ShowPlans(IAnsiConsole console, IReadOnlyList<ISourceModule> modules)
+    public void ShowPlans(IAnsiConsole console, Invocation invocation)
     {
         foreach (var result in Applications.Where(result => result.Plan is not null))
         {
             console.Heading(result.Row.Name);
-            PlanText.WriteConsequences(console, result.Plan!, modules);
+            PlanText.Write(console, result.Plan!, invocation);
         }
 
-        WriteRows(console, "to be restored");
+        WriteRows(console, "to be restored", invocation);
+        var items = ItemsText.ForPlan(invocation);
+        var rows = Applications.Select(result => result.Row).ToList();
+        console.Show(
+            new Screen { Facts = [.. items.Reached("to restore", rows)], Problems = items.Problems(rows, []) }
+        );
     }
 
-    public void Show(IAnsiConsole console)
+    /// <param name="runs">The folder of all runs.</param>
+    public void Show(IAnsiConsole console, string runs, Invocation invocation)
     {
-        foreach (var result in Applications.Where(result => result.Report is not null))
+        var reports = Applications.Select(result => result.Report).OfType<RestoreReport>().ToList();
+
+        // These come first, so that the problems are on the last screen.
+        if (reports.Select(report => report.Undo).OfType<string>().ToList() is [_, ..] undos)
         {
-            console.Heading(result.Row.Name);
-            RestoreText.WriteSummary(console, result.Report!);
+            console.Show(new Screen { Next = [new("To undo it for one application", undos)] });
         }
 
-        WriteRows(console, "reached");
+        WriteRows(console, "reached", invocation);
+        var items = ItemsText.ForReport(invocation);
+        var canResume = Applications.Any(result => result is { Row.State: not ItemState.Reached, WasTried: true });
+        console.Show(
+            new Screen
+            {
+                Facts =
+                [
+                    (Screen.Outcome, Result.Headline),
+                    .. items.Reached("restored", Applications.Select(result => result.Row)),
+                    ("run", $"{Run}; the report of each application is below {runs}"),
+                ],
+                Problems = items.Problems(
+                    [.. Applications.SelectMany(result => result.Causes())],
+                    [.. reports.SelectMany(report => report.Findings)]
+                ),
+                Next = canResume ? [new("When you have removed the causes", Resume!)] : [],
+            }
+        );
+    }
+
+    private void WriteRows(IAnsiConsole console, string success, Invocation invocation)
+    {
+        if (invocation.IsVerbose)
+        {
+            console.Heading("Applications");
+            foreach (var result in Applications)
+            {
+                console.WriteLine($"  {RunDetails.Describe(result.Row with { Part = result.Row.Name }, success)}");
+            }
+        }
+
         console.WriteLine();
-        console.Facts(("run", $"{Run}"), ("outcome", Result.Headline));
-        if (Applications.Any(result => result is { Row.State: not ItemState.Reached, WasTried: true }))
-        {
-            console.Heading("When you have removed the causes");
-            console.Profile.Out.Writer.WriteLine(TerminalText.Escape(Resume!));
-        }
     }
-
-    // Written without wrapping, so that a command can be copied.
-    private void WriteRows(IAnsiConsole console, string success)
-    {
-        console.Heading("Applications");
-        foreach (var result in Applications)
-        {
-            var line = ItemsText.Describe(result.Row with { Part = result.Row.Name }, success);
-            console.Profile.Out.Writer.WriteLine(TerminalText.Escape($"  {line}"));
-        }
-    }
-}
-
-/// <param name="Bytes">Of its files.</param>
-internal sealed record BatchResult(string Name, long Bytes, RestoreItem Row)
-{
-    /// <summary>Null unless a run was started for it.</summary>
-    public RunId? Run { get; init; }
-
-    /// <summary>Null unless that run has come to its end.</summary>
-    public RestoreReport? Report { get; init; }
-
-    /// <summary>Null unless it is only planned.</summary>
-    public RestorePlan? Plan { get; init; }
-
-    [JsonIgnore]
-    public bool WasTried { get; init; }
-
-    public static BatchResult Of(string name, long bytes, RestoreReport report)
-    {
-        var worst = report.Rows.Select(row => row.State).DefaultIfEmpty().Max();
-        var state =
-            !report.Degraded ? ItemState.Reached
-            : worst == ItemState.Reached ? ItemState.NotChecked
-            : worst;
-        return new(name, bytes, BatchReport.RowOf(name) with { State = state, Reason = report.Headline })
-        {
-            Run = report.Run,
-            Report = report,
-            WasTried = true,
-        };
-    }
-
-    public static BatchResult Of(string name, long bytes, DrException failure) =>
-        new(
-            name,
-            bytes,
-            BatchReport.RowOf(name).Require(false, $"{failure.Message.ReplaceLineEndings("; ")}; hint: {failure.Hint}")
-        )
-        {
-            WasTried = true,
-        };
 }

@@ -1,38 +1,103 @@
+using Dr.Application.Configuration;
+using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.CommandLine.Screens;
+using Dr.Infrastructure.Wording;
+using Dr.Modules.Sources;
 using Dr.Recovery;
-using Dr.Segments;
-using Spectre.Console;
 
 namespace Dr.Restore.Views;
 
-/// <summary>Renders the items of a plan or the rows of a report.</summary>
-internal static class ItemsText
+/// <summary>What the short form of a plan or a report says about items and findings. Pure.</summary>
+internal sealed class ItemsText(IReadOnlyList<ISourceModule> modules, ProblemList problems, bool isComplete)
 {
-    /// <param name="success">The word for an item without a problem.</param>
-    public static void Write(IAnsiConsole console, IReadOnlyList<RestoreItem> items, string success)
+    public static ItemsText ForReport(Invocation invocation) =>
+        new(invocation.Modules(), invocation.Problems, invocation.IsVerbose);
+
+    public static ItemsText ForPlan(Invocation invocation) =>
+        new(invocation.Modules(), new(invocation.IsVerbose) { HasAllCauses = true }, invocation.IsVerbose);
+
+    /// <summary>The items that have the requested state, with one line for each time.</summary>
+    public IEnumerable<(string, string)> Reached(string label, IEnumerable<RestoreItem> items)
     {
-        console.Heading("Items");
-        foreach (var item in items)
+        var times = items
+            .Where(item => item is { State: ItemState.Reached, IsKept: false, IsDryRun: false })
+            .GroupBy(item => (item.Part, item.Moment is null))
+            .GroupBy(AsOf, part => part.AsEnumerable());
+        return times.Select(
+            (time, index) => (index == 0 ? label : "", $"{Names(time.SelectMany(part => part))}{time.Key}")
+        );
+    }
+
+    /// <summary>One entry for each cause. An item that a finding explains is a part of that finding's entry.</summary>
+    public IReadOnlyList<Problem> Problems(IReadOnlyList<RestoreItem> items, IReadOnlyList<Finding> findings)
+    {
+        var shown = findings
+            .Where(finding => isComplete || !modules.Any(module => module.IsDetail(finding, findings)))
+            .ToList();
+        var missed = items
+            .Where(item => item is { State: not ItemState.Reached } or { IsKept: true, Reason: not null })
+            .ToList();
+        var entries = missed
+            .Where(item => !shown.Exists(finding => Explains(finding, item)))
+            .GroupBy(item => item.State)
+            .OrderBy(state => state.Key)
+            .SelectMany(state => EntriesOf([.. state]));
+        var explained = problems.Of(
+            shown,
+            finding => missed.Find(item => Explains(finding, item)) is { } item ? LabelOf(item) : null
+        );
+        return [.. entries.Concat(explained).OrderBy(problem => problem.Severity)];
+    }
+
+    private bool Explains(Finding finding, RestoreItem item) =>
+        finding.Message == item.Reason
+        || (
+            finding.IsDegrading
+            && item.State == ItemState.NotRestored
+            && (finding.Subject == item.Name || modules.Any(module => module.Explains(finding, item)))
+        );
+
+    private static string LabelOf(RestoreItem item) => item.IsKept ? "kept" : RestoreOutcome.Describe(item.State);
+
+    private static string AsOf(IEnumerable<RestoreItem> items)
+    {
+        var times = items
+            .Where(item => item.State != ItemState.NotRestored && !item.IsKept)
+            .Select(item => item.Moment)
+            .OfType<DateTimeOffset>()
+            .Order()
+            .Select(HumanText.Time)
+            .Distinct()
+            .ToList();
+        return times switch
         {
-            console.WriteLine($"  {Describe(item, success)}");
+            [] => "",
+            [var time] => $", as of {time}",
+            _ => $", as of {times[0]} to {times[^1]}",
+        };
+    }
+
+    private IEnumerable<Problem> EntriesOf(List<RestoreItem> items)
+    {
+        var severity = items[0].State == ItemState.Reached ? Severity.Notice : Severity.Warning;
+        var label = LabelOf(items[0]);
+        var causes = items.GroupBy(item => item.Reason).ToList();
+        var count = problems.CountShown(causes.Count);
+        foreach (var cause in causes.Take(count))
+        {
+            yield return new(severity, label, $"{Names(cause)}{AsOf(cause)}: {cause.Key}");
+        }
+
+        if (causes.Count > count)
+        {
+            var others = Names(causes.Skip(count).SelectMany(cause => cause));
+            yield return new(severity, label, $"{others}; {ProblemList.SeeDetails}");
         }
     }
 
-    /// <inheritdoc cref="Write"/>
-    public static string Describe(RestoreItem item, string success)
-    {
-        var state =
-            item.State != ItemState.Reached ? RestoreOutcome.Describe(item.State).ToUpperInvariant()
-            : item.IsKept ? "kept"
-            : item.IsDryRun ? "dry run"
-            : success;
-        var moment = item is { Moment: { } time, State: not ItemState.NotRestored }
-            ? $", as of {RestoreMoment.Text(time)}"
-            : "";
-        return $"{item}: {state}{moment}{(item.Reason is null ? "" : $"; {item.Reason}")}";
-    }
+    private string Names(IEnumerable<RestoreItem> items) => problems.Names(items.Select(NameOf));
 
-    /// <summary>Names the requested moment only if no item is older.</summary>
-    public static string Origin(RestoreOrigin origin, IReadOnlyList<RestoreItem> items) =>
-        $"{(items.Any(item => item.State == ItemState.Older) ? origin with { At = null } : origin)}";
+    private string NameOf(RestoreItem item) =>
+        modules.FirstOrDefault(module => module.Name == item.Part)?.NameOf(item) ?? $"{item}";
 }

@@ -1,4 +1,6 @@
+using Dr.Application.Configuration;
 using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.CommandLine.Screens;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
 using Dr.Modules.Sources;
@@ -7,45 +9,23 @@ using Spectre.Console;
 
 namespace Dr.Restore.Views;
 
-/// <summary>Renders a plan for the terminal.</summary>
+/// <summary>A plan for the user: what changes, what is lost, and how long it takes.</summary>
 internal static class PlanText
 {
-    public static void Write(IAnsiConsole console, RestorePlan plan, IReadOnlyList<ISourceModule> modules)
+    public static void Write(IAnsiConsole console, RestorePlan plan, Invocation invocation)
     {
-        WriteConsequences(console, plan, modules);
-        console.Heading("Steps");
-        var steps = Tables.Create("STEP", "WHAT", ">ABOUT", "TO UNDO");
-        foreach (var step in plan.Steps)
-        {
-            steps.Row(step.Id, step.Title, About(step.EstimatedSeconds) ?? "-", step.Undo);
-        }
-
-        console.Write(steps);
-    }
-
-    /// <summary>Writes what the user confirms: what will be created and destroyed, and the decisions.</summary>
-    public static void WriteConsequences(IAnsiConsole console, RestorePlan plan, IReadOnlyList<ISourceModule> modules)
-    {
+        var modules = invocation.Modules();
         var parts = modules
             .OrderBy(module => module.Definitions[0].Order)
             .Select(module => module.Describe(plan))
             .OfType<PlanLines>()
             .ToList();
-        var captured = parts.Find(part => part.CapturedAt is not null)?.CapturedAt is { } at
-            ? $", captured {HumanText.Time(at)}"
-            : "";
-        console.Facts([
-            ("cluster", $"{plan.Inventory.Cluster}"),
-            (
-                "from",
-                plan.Inventory.Rollback?.Undoes is { } run
-                    ? $"the state before {run}"
-                    : $"{ItemsText.Origin(plan.Origin, plan.Items)}{captured}"
-            ),
-            .. parts.SelectMany(part => part.Lines),
-            ("run", $"{plan.Run}"),
-            ("takes", About(plan.EstimatedSeconds) ?? AtLeast(plan.LeastSeconds)),
-        ]);
+        if (invocation.IsVerbose)
+        {
+            RunDetails.Write(console, plan, parts);
+        }
+
+        console.Show(new Screen { Title = TitleOf(plan, parts) });
         foreach (var (heading, columns, rows) in parts.Select(part => part.Table).OfType<PlanTable>())
         {
             var table = Tables.Create(columns);
@@ -54,21 +34,49 @@ internal static class PlanText
             console.Write(table);
         }
 
-        console.Heading("Decisions");
-        foreach (var decision in plan.Decisions)
-        {
-            console.MarkupLine($"[bold]{Markup.Escape(decision.What)}[/]: {Markup.Escape(decision.Value)}");
-            console.MarkupLine($"  [grey]{Markup.Escape(decision.Why)}[/]");
-        }
-        ItemsText.Write(console, plan.Items, "can be reached");
-        console.Findings(plan.Notices);
+        console.WriteLine();
+        console.Show(
+            new Screen
+            {
+                Facts =
+                [
+                    .. parts.SelectMany(part => part.Summary),
+                    .. plan
+                        .Decisions.Select(decision => decision.Row)
+                        .OfType<(string Label, string)>()
+                        .OrderBy(row => row.Label is "downtime" or "undo"),
+                    .. Takes(plan),
+                ],
+                Problems = ItemsText.ForPlan(invocation).Problems(plan.Items, plan.Notices),
+            }
+        );
     }
 
-    private static string? About(double? seconds) =>
-        seconds is { } known ? $"about {HumanText.Duration(TimeSpan.FromSeconds(known))}" : null;
+    private static string TitleOf(RestorePlan plan, List<PlanLines> parts)
+    {
+        var cluster = plan.Inventory.Cluster;
+        var time = plan.Origin.At ?? parts.Find(part => part.CapturedAt is not null)?.CapturedAt;
+        var moment = time is { } at ? $"{HumanText.Time(at)}{AgeOf(at, plan)}" : $"{plan.Origin}";
+        return plan.Inventory.Rollback switch
+        {
+            { Undoes: { } run } rollback => $"Roll back {rollback} of {cluster} to the state before {run}",
+            { Data: not null } rollback => $"Restore the data of {rollback} of {cluster} as of {moment}",
+            { } rollback => $"Roll back {rollback} of {cluster} to {moment}",
+            _ => $"Restore {cluster} from {plan.Origin with { At = null }}{(time is null ? "" : $", as of {moment}")}",
+        };
+    }
 
-    private static string AtLeast(double seconds) =>
-        seconds < 1
-            ? "unknown until a similar run or drill has finished"
-            : $"at least {HumanText.Duration(TimeSpan.FromSeconds(seconds))}; a full estimate needs a finished run or drill of this kind";
+    private static string AgeOf(DateTimeOffset time, RestorePlan plan) =>
+        time < plan.PlannedAt ? $" ({HumanText.Age(plan.PlannedAt - time)} ago)" : "";
+
+    // Without a similar run or drill, Dr does not know.
+    private static IEnumerable<(string, string)> Takes(RestorePlan plan) =>
+        plan switch
+        {
+            { EstimatedSeconds: { } seconds } => [("takes", $"about {Rough(seconds)}")],
+            { LeastSeconds: >= 1 } => [("takes", $"at least {Rough(plan.LeastSeconds)}")],
+            _ => [],
+        };
+
+    private static string Rough(double seconds) => HumanText.Rough(TimeSpan.FromSeconds(seconds));
 }

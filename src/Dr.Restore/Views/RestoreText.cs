@@ -1,133 +1,79 @@
 using Dr.Application.Configuration;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.CommandLine.Screens;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
-using Dr.Modules.Sources;
 using Dr.Recovery;
 using Spectre.Console;
 
 namespace Dr.Restore.Views;
 
-/// <summary>Renders a restore report for the terminal.</summary>
+/// <summary>A report for the user: what is back and as of when, what is not and why, and the next command.</summary>
 internal static class RestoreText
 {
-    public static void Write(IAnsiConsole console, RestoreReport report, IReadOnlyList<ISourceModule> modules)
+    /// <param name="file">The report as JSON.</param>
+    public static void Write(IAnsiConsole console, RestoreReport report, string file, Invocation invocation)
     {
-        var steps = Tables.Create("STEP", ">TOOK", "RESULT");
-        foreach (var step in report.Steps)
+        var modules = invocation.Modules();
+        if (invocation.IsVerbose)
         {
-            steps.Row(step.Step, HumanText.Duration(TimeSpan.FromSeconds(step.Seconds)), step.Result);
+            RunDetails.Write(console, report, modules);
         }
 
-        console.Write(steps);
-
-        // The reasons and the warnings that count are printed once, in the list at the end.
-        ItemsText.Write(
-            console,
-            [.. report.Rows.Select(row => row.State == ItemState.Reached ? row : row with { Reason = null })],
-            "reached"
-        );
-        console.WriteLine();
-        console.Facts([
-            ("cluster", $"{report.Cluster}"),
-            (
-                "from",
-                report.Undoes is { } run ? $"the state before {run}" : ItemsText.Origin(report.Origin, report.Rows)
-            ),
-            ("run", $"{report.Run}"),
+        var sections = RunDetails.SectionsOf(report, modules);
+        var items = ItemsText.ForReport(invocation);
+        var checks = sections.SelectMany(section => section.Checked).ToList();
+        (string Name, string Value)[] facts =
+        [
+            (Screen.Outcome, report.Headline),
+            .. items.Reached("restored", report.HasWritten ? report.Rows : []),
+            ("from", invocation.IsVerbose ? "" : OriginOf(report)),
+            ("checked", string.Join("; ", checks)),
+            .. sections.SelectMany(section => section.Summary),
             ("took", Took(report)),
-            .. modules
-                .SelectMany(module => module.Describe(report))
-                .OrderBy(section => new PartCatalog(modules)[section.Part].Order)
-                .SelectMany(section => section.Lines),
-            ("outcome", report.Headline),
-        ]);
-        var deployers = report.Findings.Where(finding => finding.Code == Codes.Objects.Deployer).ToList();
-        console.Findings([.. report.Findings.Except(report.Problems).Except(deployers)]);
-        if (report.MustBeRestarted.Count > 0)
-        {
-            console.Heading("Restart these: they hold revisions of the old cluster");
-            foreach (var component in report.MustBeRestarted)
+            ("report", file),
+        ];
+        console.Show(
+            new Screen
             {
-                console.WriteLine($"  {component}");
+                Facts = [.. facts.Where(fact => fact.Value.Length > 0)],
+                Problems = [.. items.Problems(report.Rows, report.Findings), .. Restarts(report)],
+                Next = report.Undo is { } command ? [new("To undo this", command)] : [],
             }
-        }
-
-        if (report.Outcome is { } code)
-        {
-            console.Heading($"Lost, not checked or left to do (exit code {(int)code})");
-            WriteRemaining(console, report);
-        }
-
-        if (deployers.Count > 0)
-        {
-            console.Heading("Before you resume what deploys the application");
-            console.FindingLines(deployers);
-        }
-
-        if (report.Undo is { } command)
-        {
-            console.Heading("To return to the state before this run");
-
-            // Written without wrapping, so that it can be copied.
-            console.Profile.Out.Writer.WriteLine(TerminalText.Escape(command));
-        }
-    }
-
-    /// <summary>What the user must know of one run among several.</summary>
-    public static void WriteSummary(IAnsiConsole console, RestoreReport report)
-    {
-        console.Facts(
-            ("from", ItemsText.Origin(report.Origin, report.Rows)),
-            ("run", $"{report.Run}"),
-            ("outcome", report.Headline)
         );
-        WriteRemaining(console, report);
-        console.FindingLines([
-            .. report
-                .Findings.Where(finding =>
-                    finding.Code
-                        is Codes.Objects.Deployer
-                            or Codes.Objects.OtherTarget
-                            or Codes.Objects.TypeMissing
-                            or Codes.Volumes.OlderFiles
-                            or Codes.Volumes.Limit
-                )
-                .Except(report.Problems),
-        ]);
-        if (report.Undo is { } command)
-        {
-            console.Profile.Out.Writer.WriteLine(TerminalText.Escape($"  to undo it: {command}"));
-        }
     }
 
-    private static void WriteRemaining(IAnsiConsole console, RestoreReport report)
-    {
-        var problems = report.Problems;
-        if (report.Rows.Count == 0)
+    // For a moment, the point is only where the replay has started.
+    private static string OriginOf(RestoreReport report) =>
+        report switch
         {
-            console.WriteLine("  nothing was restored");
-        }
+            { Undoes: { } run } => $"the state before {run}",
+            { Origin.At: null } => $"{report.Origin}",
+            _ => "",
+        };
 
-        foreach (var row in report.Rows.Where(row => row.State != ItemState.Reached))
+    private static IEnumerable<Problem> Restarts(RestoreReport report) =>
+        report.MustBeRestarted.Count == 0
+            ? []
+            :
+            [
+                new(
+                    Severity.Warning,
+                    "to do",
+                    $"restart {string.Join(", ", report.MustBeRestarted)}: they hold revisions of the old cluster"
+                ),
+            ];
+
+    private static string Took(RestoreReport report) =>
+        Rough(report.Seconds)
+        + report switch
         {
-            var hasFinding = problems.Any(finding => finding.Message == row.Reason && finding.Subject == row.Name);
-            console.WriteLine($"  {ItemsText.Describe(hasFinding ? row with { Reason = null } : row, "")}");
-        }
+            { ControlPlaneSeconds: { } up } => $"; the cluster was up after {Rough(up)}",
+            { DownSeconds: { } down, Application.State: ApplicationState.Works } =>
+                $"; the workloads were down for at most {Rough(down)}",
+            _ => "",
+        };
 
-        console.FindingLines(problems);
-        if (report.MustBeRestarted.Count > 0)
-        {
-            console.WriteLine($"  restart {string.Join(", ", report.MustBeRestarted)}");
-        }
-    }
-
-    private static string Took(RestoreReport report)
-    {
-        var took = HumanText.Duration(TimeSpan.FromSeconds(report.Seconds));
-        return report.EstimatedSeconds is { } message
-            ? $"{took}; the plan said {HumanText.Duration(TimeSpan.FromSeconds(message))}"
-            : took;
-    }
+    private static string Rough(double seconds) => HumanText.Rough(TimeSpan.FromSeconds(seconds));
 }

@@ -1,17 +1,12 @@
 using System.CommandLine;
 using Dr.Application.Configuration;
-using Dr.Capture;
 using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Wording;
-using Dr.Manifests;
-using Dr.Modules.Topology;
+using Dr.Infrastructure.CommandLine.Screens;
 using Dr.Service.Backups;
 using Dr.Service.Hosting;
-using Dr.Sources.Kubernetes.Selection;
 using Dr.Stores;
-using Spectre.Console;
 
 namespace Dr.Service.Commands;
 
@@ -104,46 +99,7 @@ internal sealed class BackupCommand : DrCommand
 
         var vanished = await composition.CheckKnownPointsAsync(cancellationToken);
         report = vanished is null ? report : report with { Findings = [vanished, .. report.Findings] };
-        invocation.Write(report, console => Show(console, report));
+        invocation.Write(report, console => console.Show(BackupText.Of(report, invocation)));
         return report.Outcome ?? (vanished is null ? null : ErrorCode.Degraded);
-    }
-
-    private static void Show(IAnsiConsole console, BackupReport report)
-    {
-        console.Facts(
-            ("point", $"{report.Id}"),
-            ("cluster", $"{report.Cluster}"),
-            (
-                "state",
-                report.Degraded
-                    ? $"stored, {PointGaps.Describe(report.Gaps, report.Missing) ?? "degraded"}; see the findings"
-                    : "stored: read back and equal to what was sent"
-            ),
-            ("size", HumanText.Size(report.Size)),
-            ("took", HumanText.Duration(TimeSpan.FromSeconds(report.Seconds))),
-            ("manifest", $"{report.ManifestDigest}")
-        );
-        console.Findings(report.Findings);
-        // The others are the same every night, and need no action.
-        if (
-            report
-                .LeftOut.Where(left =>
-                    !LeftOutTally.IsRoutine(left)
-                    && !left.What.StartsWith($"{RestoreParts.Etcd}/", StringComparison.Ordinal)
-                )
-                .ToList()
-            is [_, ..] notable
-        )
-        {
-            console.Heading("Left out");
-            console.Facts([.. notable.Select(left => (left.What, left.Why))]);
-        }
-
-        console.WriteLine();
-        console.WriteLine("Next:");
-        console.Facts(
-            ($"  dr-service prove {report.Cluster}", "tests a restore, on a machine that has an identity"),
-            ($"  dr-restore show {report.Id} --cluster {report.Cluster}", "lists what the point holds and leaves out")
-        );
     }
 }

@@ -2,13 +2,13 @@ using System.Runtime.ExceptionServices;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.CommandLine.Screens;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Sources;
 using Dr.Segments;
 using Dr.Service.Backups;
 using Dr.Sources.Volumes.Capture;
 using Dr.Sources.Volumes.Format;
-using Spectre.Console;
 
 namespace Dr.Service.Commands;
 
@@ -53,7 +53,7 @@ internal sealed record NamespaceReport(
             var (context, _) = await composition.ReadContextAsync(progress, cancellationToken);
             return Of(context, start, await new ManualCaptures(context).RunAsync(spaces, cancellationToken));
         });
-        invocation.Write(report, console => report.Show(console, start.HasChanges));
+        invocation.Write(report, console => console.Show(report.ToScreen(invocation, start.HasChanges)));
         if (report.Findings.Any(finding => finding.IsDamage))
         {
             return ErrorCode.Damaged;
@@ -102,35 +102,50 @@ internal sealed record NamespaceReport(
     private static DateTimeOffset MomentOf(NamespaceCapture capture, CaptureBase start) =>
         start.HasDatabaseLogs ? capture.ExactTime() : capture.CompletedAt;
 
-    private void Show(IAnsiConsole console, bool isContinuous)
+    private Screen ToScreen(Invocation invocation, bool isContinuous)
     {
-        console.Facts([
-            ("cluster", $"{Cluster}"),
-            ("moment", RestoreMoment.Text(At)),
-            .. Snapshots.Select(snapshot => (snapshot.Name, Describe(snapshot))),
-        ]);
-        console.Findings(Findings);
-        console.WriteLine();
-        if (isContinuous)
+        var stored = Snapshots.Where(snapshot => !snapshot.IsStale).ToList();
+        var names = invocation.Problems.Names(stored.Select(NameOf));
+        var size = HumanText.Size(stored.Sum(snapshot => snapshot.Bytes));
+        return new()
         {
-            console.WriteLine("To return to these files and objects, run:");
-            foreach (var space in Namespaces)
-            {
-                console.WriteLine(
-                    $"  dr-restore rollback namespace/{space} --at {RestoreMoment.Text(Moments[space])} --cluster {Cluster}"
-                );
-            }
+            Facts =
+            [
+                .. invocation.IsVerbose
+                    ? [("cluster", $"{Cluster}"), ("moment", RestoreMoment.Text(At))]
+                    : Array.Empty<(string, string)>(),
+                ("stored", stored.Count == 0 ? "nothing" : $"{names}; {size}"),
+                .. Snapshots
+                    .Where(snapshot => invocation.IsVerbose || snapshot.IsStale)
+                    .Select(snapshot => (snapshot.Name, Describe(snapshot))),
+            ],
+            Problems = [.. invocation.Problems.Of(Findings)],
+            Next = [isContinuous ? Rollbacks() : RestoreOfFiles()],
+        };
+    }
 
-            return;
-        }
+    private NextCommands Rollbacks() =>
+        new(
+            "To return to these files and objects, run",
+            [
+                .. Namespaces.Select(space =>
+                    $"dr-restore rollback namespace/{space} --at {RestoreMoment.Text(Moments[space])} --cluster {Cluster}"
+                ),
+            ]
+        );
 
-        // Without stored changes, the other objects of a namespace would go back to the last point.
-        var items = Snapshots.Where(snapshot => !snapshot.IsUnbound()).Select(snapshot => $"pvc/{snapshot.Name}");
-        console.WriteLine("To return to these files, stop the pods that use them, and run:");
-        console.WriteLine(
-            $"  dr-restore restore {string.Join(' ', items)} --at {RestoreMoment.Text(At)} --overwrite --cluster {Cluster}"
+    // Without stored changes, the other objects of a namespace would go back to the last point.
+    private NextCommands RestoreOfFiles()
+    {
+        var items = Snapshots.Where(snapshot => !snapshot.IsUnbound()).Select(NameOf);
+        return new(
+            "To return to these files, stop the pods that use them, and run",
+            $"dr-restore restore {string.Join(' ', items)} --at {RestoreMoment.Text(At)} --overwrite --cluster {Cluster}"
         );
     }
+
+    private static string NameOf(VolumeSnapshot snapshot) =>
+        snapshot.IsUnbound() ? snapshot.Name : $"pvc/{snapshot.Name}";
 
     private static string Describe(VolumeSnapshot snapshot) =>
         snapshot.IsStale

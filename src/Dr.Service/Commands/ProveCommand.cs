@@ -1,14 +1,11 @@
 using System.CommandLine;
 using Dr.Application.Configuration;
 using Dr.Application.Proving;
-using Dr.Application.Status;
 using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Wording;
 using Dr.Service.Hosting;
 using Dr.Service.Work;
-using Spectre.Console;
 
 namespace Dr.Service.Commands;
 
@@ -47,25 +44,7 @@ internal sealed class ProveCommand : DrCommand
         var (cluster, point) = invocation.ClusterAndPointOf(configuration, _cluster, _point, PointSelector.Latest);
         using var proof = new PointProof(configuration, cluster, ServiceIdentity.Name, invocation.ProgramEnvironment);
         var report = await invocation.WithProgressAsync(progress => proof.RunAsync(point, progress, cancellationToken));
-        invocation.Write(report, console => Show(console, report));
+        invocation.Write(report, console => ProofText.Write(console, report, invocation));
         return report.Outcome;
-    }
-
-    private static void Show(IAnsiConsole console, ProofReport report)
-    {
-        var trial = report.Trial;
-        console.Facts([
-            ("point", $"{report.Id}"),
-            ("cluster", $"{report.Cluster}"),
-            .. trial.Restore is { } restore
-                ? [("restore took", HumanText.Duration(TimeSpan.FromSeconds(restore.Seconds)))]
-                : Array.Empty<(string, string)>(),
-            .. trial.Covered.Select(part => (part.Part, part.Text)),
-            .. trial.Rows.Where(row => row.Database is not null).Select(row => (row.Source, row.Describe())),
-            .. trial.NotCovered.Select(part => (part.What, $"not tried: {part.Why}")),
-            .. (report.Changes?.Covered ?? []).Select(part => ($"changes of {part.Part}", part.Text)),
-            ("outcome", report.Headline),
-        ]);
-        console.Findings(report.Findings);
     }
 }

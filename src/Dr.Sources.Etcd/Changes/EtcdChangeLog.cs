@@ -32,7 +32,7 @@ internal sealed class EtcdChangeLog : IChangeLog
     public DateTimeOffset CompleteUntil(ChangeReplay replay) => replay.DisconnectedSince ?? replay.Reached;
 
     public Decision Describe(ChangeReplay replay) =>
-        new(
+        new Decision(
             "moment of etcd",
             $"revision {replay.End}, as of {RestoreMoment.Text(replay.DisconnectedSince ?? replay.Reached)}",
             (
@@ -40,7 +40,7 @@ internal sealed class EtcdChangeLog : IChangeLog
                     ? "etcd's events carry no time, so a change has the time at which Dr received it"
                     : $"Dr was not connected from then until after {RestoreMoment.Text(replay.Reached)}, so later changes have no usable time: --at-revision selects among them"
             ) + "; users, roles and v2 keys are those of the point"
-        );
+        ).AsDetail(replay.DisconnectedSince is null);
 
     public Task WriteAsync(
         RestoreSource.FromPoint source,

@@ -27,13 +27,21 @@ public static class EtcdPlanner
         var v2 = V2Rule.Decide(source, inventory, tools.Values);
         IReadOnlyList<Decision> decisions =
         [
-            new("new cluster token", token, "no surviving member of the old cluster can join the new one"),
-            new("initial cluster", initial, "byte-identical for all members: their ids are computed from it"),
-            BumpDecision(canBump, bump, bumpWhy),
-            new("quota", $"{HumanText.Capacity(quota)} ({Number(quota)} bytes)", quotaWhy),
-            Sizes(source, inventory),
-            .. plan.Kind.StopsOldCluster ? [KeptBeside(plan)] : Array.Empty<Decision>(),
-            Spread(plan.Inventory),
+            new Decision(
+                "new cluster token",
+                token,
+                "no surviving member of the old cluster can join the new one"
+            ).AsDetail(),
+            new Decision(
+                "initial cluster",
+                initial,
+                "byte-identical for all members: their ids are computed from it"
+            ).AsDetail(),
+            BumpDecision(canBump, bump, bumpWhy).AsDetail(canBump),
+            new Decision("quota", $"{HumanText.Capacity(quota)} ({Number(quota)} bytes)", quotaWhy).AsDetail(),
+            Sizes(source, inventory).AsDetail(),
+            .. plan.Kind.StopsOldCluster ? [KeptBeside(plan).Briefly()] : Array.Empty<Decision>(),
+            Spread(plan.Inventory).AsDetail(),
             .. v2 is null ? [] : new[] { v2.Value.Decision },
         ];
         return plan.With(decisions, EtcdSteps.For(plan, source)) with

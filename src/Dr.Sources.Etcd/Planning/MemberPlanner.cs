@@ -34,7 +34,7 @@ public static class MemberPlanner
                 "a learner, promoted once it has all data",
                 "a voter without data would raise the quorum before it can help to reach it"
             ),
-            new("quota", HumanText.Capacity(quota), quotaWhy),
+            new Decision("quota", HumanText.Capacity(quota), quotaWhy).AsDetail(),
             .. v2 is null ? [] : new[] { v2.Value.Decision },
         ];
         var replaced = members.Select(member => new ReplacedMember(

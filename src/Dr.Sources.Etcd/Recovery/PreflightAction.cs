@@ -2,6 +2,7 @@ using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.Etcd.Planning;
 
 namespace Dr.Sources.Etcd.Recovery;
@@ -10,6 +11,8 @@ namespace Dr.Sources.Etcd.Recovery;
 internal sealed class PreflightAction(HostSet hosts, EtcdPreflight preflight, TimeProvider clock) : IStepAction
 {
     public string Name => EtcdSteps.Preflight;
+
+    public string Phase => Phases.Check;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

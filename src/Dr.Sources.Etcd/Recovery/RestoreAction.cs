@@ -3,6 +3,7 @@ using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Topology;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Etcd.Snapshots;
 
@@ -18,6 +19,8 @@ internal sealed class RestoreAction(HostSet hosts, StageAction stage) : IStepAct
     private const long SlowestBytesPerSecond = 2_000_000;
 
     public string Name => EtcdSteps.Restore;
+
+    public string Phase => Phases.Restore;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

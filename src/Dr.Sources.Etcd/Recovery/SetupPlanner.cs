@@ -132,7 +132,10 @@ internal static class SetupPlanner
                 Why: "it starts the restored data with its own settings, including a quota that is large enough"
             )
         group launch.Member.Host by text into same
-        select new Decision($"service on {string.Join(", ", same)}", same.Key.Value, same.Key.Why);
+        select new Decision($"service on {string.Join(", ", same)}", same.Key.Value, same.Key.Why).Briefly(
+            "etcd service",
+            $"{same.Key.Value} on {string.Join(", ", same)}"
+        );
 
     private static IEnumerable<Finding> Overridden(IReadOnlyList<MemberLaunch> launches) =>
         from launch in launches

@@ -7,6 +7,7 @@ using Dr.Modules.Topology;
 using Dr.Pipelines;
 using Dr.Recovery;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.Etcd.Capture;
 using Dr.Sources.Etcd.Changes;
 using Dr.Sources.Etcd.Planning;
@@ -18,6 +19,8 @@ namespace Dr.Sources.Etcd.Recovery;
 public sealed class StageAction(HostSet hosts, RestoreSource source) : IStepAction
 {
     public string Name => EtcdSteps.Stage;
+
+    public string Phase => Phases.Prepare;
 
     public bool IsPreparation => true;
 

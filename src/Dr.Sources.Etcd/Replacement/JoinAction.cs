@@ -1,6 +1,7 @@
 using Dr.Infrastructure.NodeAccess;
 using Dr.Modules.Topology;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.Etcd.Client.Wire;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Etcd.Recovery;
@@ -11,6 +12,8 @@ namespace Dr.Sources.Etcd.Replacement;
 internal sealed class JoinAction(HostSet hosts, TimeProvider clock) : IStepAction
 {
     public string Name => MemberSteps.Start;
+
+    public string Phase => Phases.Restore;
 
     // A member started by an earlier process may have exited since.
     public bool RerunOnResume => true;

@@ -5,6 +5,7 @@ using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Etcd.Recovery;
 
@@ -45,6 +46,8 @@ internal sealed class MemberPreflight(HostSet hosts, RestoreSetup setup)
 internal sealed class MemberPreflightAction(HostSet hosts, MemberPreflight preflight, TimeProvider clock) : IStepAction
 {
     public string Name => MemberSteps.Preflight;
+
+    public string Phase => Phases.Check;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

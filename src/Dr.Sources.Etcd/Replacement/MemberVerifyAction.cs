@@ -4,6 +4,7 @@ using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.Etcd.Capture;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Etcd.Recovery;
@@ -14,6 +15,8 @@ namespace Dr.Sources.Etcd.Replacement;
 internal sealed class MemberVerifyAction(HostSet hosts, RestoreSetup setup) : IStepAction
 {
     public string Name => MemberSteps.Verify;
+
+    public string Phase => Phases.Verify;
 
     public bool RerunOnResume => true;
 

@@ -1,4 +1,5 @@
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.Keys.Planning;
 
 namespace Dr.Sources.Keys.Recovery;
@@ -7,6 +8,8 @@ namespace Dr.Sources.Keys.Recovery;
 internal sealed class OpenAction(OpenedBundles bundles) : IStepAction
 {
     public string Name => KeysSteps.Open;
+
+    public string Phase => Phases.Prepare;
 
     public bool IsPreparation => true;
 

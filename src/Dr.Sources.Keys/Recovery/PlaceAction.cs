@@ -6,6 +6,7 @@ using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.NodeAccess;
 using Dr.Recovery;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.Keys.Planning;
 
 namespace Dr.Sources.Keys.Recovery;
@@ -50,6 +51,8 @@ internal sealed class PlaceAction(HostSet hosts, OpenedBundles bundles) : IStepA
     private const string UnprivilegedUser = "unowned";
 
     public string Name => KeysSteps.Place;
+
+    public string Phase => Phases.Restore;
 
     // A service that has started in the meantime reads these files.
     public bool RerunOnResume => false;

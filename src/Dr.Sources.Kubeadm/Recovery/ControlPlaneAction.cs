@@ -2,6 +2,7 @@ using Dr.Errors;
 using Dr.Infrastructure.Hosts;
 using Dr.LiveCluster.Nodes;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.Kubeadm.Planning;
 
 namespace Dr.Sources.Kubeadm.Recovery;
@@ -19,6 +20,8 @@ internal sealed class ControlPlaneAction(KubeadmSession session) : IStepAction
         """;
 
     public string Name => KubeadmSteps.ControlPlane;
+
+    public string Phase => Phases.StartCluster;
 
     public bool RerunOnResume => true;
 

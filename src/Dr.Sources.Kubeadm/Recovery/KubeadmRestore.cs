@@ -93,11 +93,11 @@ internal sealed class KubeadmRestore(RestoreSetup setup) : IRestorePart
     {
         var cluster = Session.Material.Cluster;
         var nodes = KubeadmSteps.NodesOf(plan);
-        yield return new(
+        yield return new Decision(
             "kubeadm",
             $"Kubernetes {cluster.KubernetesVersion} on {string.Join(", ", nodes.Select(host => host.Name))}",
             "stock kubeadm writes the certificates and manifests, with the flags of the captured control plane"
-        );
+        ).Briefly();
         yield return new(
             "control-plane endpoint",
             $"{Session.Endpoint}",

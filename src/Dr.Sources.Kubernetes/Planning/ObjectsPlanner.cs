@@ -22,11 +22,11 @@ public static class ObjectsPlanner
         Decision[] decisions =
         [
             plan.Inventory.Rollback is { } rollback
-                ? new(
+                ? new Decision(
                     "to ROLL BACK",
                     $"{rollback}",
                     $"{HumanText.Count(selection!.Objects + selection.Secrets, "object")}; those that differ are replaced"
-                )
+                ).AsDetail()
                 : Selected(inventory, source, selection),
             .. (inventory.NamespaceMapping ?? new Dictionary<string, string>()).Select(pair => new Decision(
                 $"namespace {pair.Key}",
@@ -44,7 +44,9 @@ public static class ObjectsPlanner
         var inventory = plan.Inventory.RequiredObjects;
         var missing = selection.Missing!;
         var existing = selection.Objects + selection.Secrets - missing.Count;
-        yield return new("to create", HumanText.Count(missing.Count, "object"), Named(missing));
+        yield return new Decision("to create", HumanText.Count(missing.Count, "object"), Named(missing))
+            .Briefly(text: HumanText.Some(missing.Select(name => name.Replace(' ', '/'))))
+            .AsDetail(missing.Count == 0);
         if (selection.Added.Count > 0)
         {
             yield return new(
@@ -65,7 +67,11 @@ public static class ObjectsPlanner
                 "the export",
                 "etcd's data is not available here, so field managers, the status of custom resources and redacted values do not return"
             )
-            : new("read from", "etcd's data", "with field managers, owners and the status of custom resources");
+            : new Decision(
+                "read from",
+                "etcd's data",
+                "with field managers, owners and the status of custom resources"
+            ).AsDetail();
         foreach (var reconciler in selection.Reconcilers)
         {
             yield return new(
@@ -96,7 +102,7 @@ public static class ObjectsPlanner
         + (names.Count > MaxNamed ? $", and {names.Count - MaxNamed} more; --json lists all" : "");
 
     private static Decision Bound(PlannedClaim claim) =>
-        new(
+        new Decision(
             $"claim {claim.Name}",
             claim.Volume is null ? "gets a NEW volume" : $"uses the PersistentVolume {claim.Volume}",
             claim.Binding switch
@@ -110,11 +116,15 @@ public static class ObjectsPlanner
                 ClaimBinding.Create => "the restore creates it",
                 _ => "its old volume is gone, belongs to another claim, or is not to be used",
             }
+        ).AsDetail(
+            claim
+                is { Binding: ClaimBinding.Create, HasFiles: true }
+                    or { Binding: ClaimBinding.Exists, Terminating: null }
         );
 
     private static IEnumerable<Decision> Decisions(ObjectsInventory inventory) =>
         [
-            Existing(inventory.Existing),
+            Existing(inventory.Existing).Briefly("existing objects"),
             inventory.Volumes == VolumeMode.Skip
                 ? new(
                     "volumes",
@@ -124,18 +134,18 @@ public static class ObjectsPlanner
             : inventory.Volumes == VolumeMode.Fill
                 ? new("volumes", "new ones, with the files of the point", "objects.volumes is fill")
             : new("volumes", "bound as they were", "objects.volumes is keep: the disks must be there"),
-            Held(inventory),
-            new(
+            Held(inventory).Briefly(),
+            new Decision(
                 "addresses",
                 $"node ports {inventory.NodePorts}, cluster IPs {inventory.ClusterIPs}, load balancers {inventory.LoadBalancers}",
                 "clients depend on these values; objects.nodePorts, clusterIPs and loadBalancers clear or map them"
-            ),
+            ).AsDetail(),
             inventory.Webhooks == GateMode.Park
-                ? new(
+                ? new Decision(
                     "webhooks, aggregated APIs",
                     "last, and only those whose service is ready",
                     "without a ready service, one rejects every write that it handles; the report lists those that wait"
-                )
+                ).AsDetail()
                 : new("webhooks, aggregated APIs", "last, all of them", "objects.webhooks is write"),
             inventory.WithSecrets
                 ? new(

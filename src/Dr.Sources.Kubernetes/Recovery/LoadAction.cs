@@ -1,6 +1,7 @@
 using Dr.Findings;
 using Dr.Modules.Restores;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.Kubernetes.Order;
 using Dr.Sources.Kubernetes.Planning;
 using Dr.Sources.Kubernetes.Selection;
@@ -13,6 +14,8 @@ internal sealed class LoadAction(TargetCluster target, ReplacedObjects replaced,
     private const int EachSoMany = 500;
 
     public string Name => ObjectsSteps.Load;
+
+    public string Phase => Phases.Restore;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

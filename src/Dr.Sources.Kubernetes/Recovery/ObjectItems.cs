@@ -220,10 +220,7 @@ internal static class ObjectItems
         return
         [
             report.Objects is { } objects
-                ? all.Require(
-                        objects is { Missing: 0, Different: 0, Parked: 0 },
-                        $"{objects.Missing} missing, {objects.Different} different, {objects.Parked} parked"
-                    )
+                ? all.Require(objects is { Missing: 0, Different: 0, Parked: 0 }, Shortfall(objects))
                     .Require(
                         objects.Objects > 0 || objects.Secrets > 0 || plan.RequiredObjects.Selection?.Secrets > 0,
                         "the selection matches nothing"
@@ -247,6 +244,24 @@ internal static class ObjectItems
                 ),
             .. Failed(report),
         ];
+    }
+
+    public static bool Explains(Finding finding, RestoreItem item) =>
+        (item.Part, item.Name, finding.Code)
+            is
+                (Part, Secrets, Codes.Objects.SecretSkipped or Codes.Objects.SecretRefused)
+                or
+                (Part, Part, Codes.Objects.Refused or Codes.Objects.Differs);
+
+    private static string Shortfall(ObjectsObservation objects)
+    {
+        (int Count, string State)[] counts =
+        [
+            (objects.Missing, "missing"),
+            (objects.Different, "different"),
+            (objects.Parked, "parked"),
+        ];
+        return string.Join(", ", counts.Where(kind => kind.Count > 0).Select(kind => $"{kind.Count} {kind.State}"));
     }
 
     /// <summary>The rows for what the run has found to be missing, or not ready.</summary>

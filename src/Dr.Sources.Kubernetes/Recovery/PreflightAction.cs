@@ -1,4 +1,5 @@
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.Sources.Kubernetes.Recovery;
@@ -7,6 +8,8 @@ namespace Dr.Sources.Kubernetes.Recovery;
 internal sealed class PreflightAction(TargetCluster target) : IStepAction
 {
     public string Name => ObjectsSteps.Preflight;
+
+    public string Phase => Phases.Check;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

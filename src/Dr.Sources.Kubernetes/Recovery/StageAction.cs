@@ -1,6 +1,7 @@
 using Dr.Findings;
 using Dr.Modules.Restores;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.Sources.Kubernetes.Recovery;
@@ -9,6 +10,8 @@ namespace Dr.Sources.Kubernetes.Recovery;
 internal sealed class StageAction(TargetCluster target, RestoreSource source) : IStepAction
 {
     public string Name => ObjectsSteps.Stage;
+
+    public string Phase => Phases.Prepare;
 
     public bool IsPreparation => true;
 

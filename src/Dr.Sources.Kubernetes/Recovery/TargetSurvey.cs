@@ -254,7 +254,7 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source, TimeP
             ? new(
                 Severity.Notice,
                 Codes.Objects.ChangesDiscarded,
-                $"{name}",
+                name.ToPath(),
                 $"is replaced, and loses its later changes: {FieldDifference.Describe(differences)}"
             )
             : null;

@@ -3,6 +3,7 @@ using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.LiveCluster.Workloads;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.Sources.Kubernetes.Recovery;
@@ -17,6 +18,8 @@ internal sealed class WaitAction(TargetCluster target, TimeProvider clock) : ISt
     private static readonly TimeSpan s_clockSkew = TimeSpan.FromMinutes(1);
 
     public string Name => ObjectsSteps.Wait;
+
+    public string Phase => Phases.Start;
 
     public bool RerunOnResume => true;
 

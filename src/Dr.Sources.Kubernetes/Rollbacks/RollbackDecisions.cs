@@ -57,7 +57,8 @@ internal static class RollbackDecisions
             .Removed.ExceptBy(UnstoredClaims(plan).Select(row => row.Name), item => $"{item}");
         return
         [
-            .. Listing("created later, to DELETE", "object", removed),
+            .. Listing("created later, to DELETE", "object", removed)
+                .Select(decision => decision.Briefly("to DELETE", $"{decision.Row?.Text}; created later")),
             .. from tag in MovedTag.Find(plan, RollbackChanges.Of(plan).RunningAgain)
             select new Decision(
                 $"image {tag.Image}",
@@ -69,11 +70,11 @@ internal static class RollbackDecisions
     }
 
     public static Decision Undo(RestorePlan plan) =>
-        new(
+        new Decision(
             "to undo it",
             plan.Inventory.Rollback!.UndoOf(plan.Run),
             $"the run saves the present objects{(plan.Inventory.Rollback!.WithFiles ? " and files" : "")} before it changes them"
-        );
+        ).Briefly("undo", "possible; the present state is stored first");
 
     /// <param name="ofRestore">The items that a restore of the same objects has.</param>
     public static IEnumerable<RestoreItem> Items(RestorePlan plan, IEnumerable<RestoreItem> ofRestore)
@@ -134,7 +135,14 @@ internal static class RollbackDecisions
 
     // All are named, because the user confirms them.
     public static IEnumerable<Decision> Listing(string what, string noun, IEnumerable<LiveObject> objects) =>
-        objects.ToList() is [_, ..] all ? [new(what, HumanText.Count(all.Count, noun), string.Join(", ", all))] : [];
+        objects.ToList() is [_, ..] all
+            ?
+            [
+                new Decision(what, HumanText.Count(all.Count, noun), string.Join(", ", all)).Briefly(
+                    text: string.Join(", ", all.Select(item => item.ToName().ToPath()))
+                ),
+            ]
+            : [];
 
     private static IEnumerable<Decision> Releases(ApplicationStates states)
     {
@@ -148,7 +156,7 @@ internal static class RollbackDecisions
                 $"Helm release {release}",
                 $"from {present} to {restored}",
                 "Helm's records are set back, and no hook runs"
-            );
+            ).Briefly();
     }
 
     private static Dictionary<string, string> RevisionsIn(IEnumerable<ServedObject> objects) =>

@@ -5,6 +5,7 @@ using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Planning;
 using Dr.Sources.Kubernetes.Recovery;
@@ -19,6 +20,8 @@ internal sealed class StopAction(TargetCluster target) : IStepAction
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(250);
 
     public string Name => RollbackSteps.Stop;
+
+    public string Phase => Phases.Stop;
 
     public bool RerunOnResume => true;
 

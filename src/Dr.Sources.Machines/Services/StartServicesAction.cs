@@ -6,6 +6,7 @@ using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.Machines.Planning;
 
 namespace Dr.Sources.Machines.Services;
@@ -21,6 +22,8 @@ internal sealed class StartServicesAction(HostSet hosts, TimeProvider clock) : I
     private const int ChecksWithoutProbe = 4;
 
     public string Name => ServicesSteps.Start;
+
+    public string Phase => Phases.Start;
 
     // A resume retries services that were not ready, or were not started because of damaged data. Started ones are left alone.
     public bool RerunOnResume => true;

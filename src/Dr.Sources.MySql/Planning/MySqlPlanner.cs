@@ -27,8 +27,16 @@ public static class MySqlPlanner
         var mysql = new MySqlRestorePlan(source, target, schemas);
         var fromPoint = plan.Origin.Point is not null;
         var steps = fromPoint ? MySqlSteps.ForPoint(mysql, plan.Run, hasChanges) : MySqlSteps.ForDump(mysql, plan.Run);
-        IEnumerable<Decision> how = fromPoint ? Loading(inventory, source) : Replaying(source, schemas);
-        return plan.With([.. schemas.Select(Place), .. how], steps) with { MySql = mysql };
+        IEnumerable<Decision> how = fromPoint
+            ? Loading(inventory, source).Select(decision => decision.AsDetail())
+            : Replaying(source, schemas);
+        return plan.With(
+            [.. schemas.Select(schema => Place(schema).AsDetail(schema.Replaced is null or 0)), .. how],
+            steps
+        ) with
+        {
+            MySql = mysql,
+        };
     }
 
     /// <summary>The facts of the schemas that the user has named.</summary>

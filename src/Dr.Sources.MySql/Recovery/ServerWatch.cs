@@ -27,6 +27,8 @@ internal sealed class ServerWatch(IStepAction action, TargetServer server, TimeP
 
     public string Name => action.Name;
 
+    public string? Phase => action.Phase;
+
     public bool RerunOnResume => action.RerunOnResume;
 
     /// <exception cref="DrException">The disk is full or the server does not respond. The work is stopped, and uncommitted rows are lost.</exception>

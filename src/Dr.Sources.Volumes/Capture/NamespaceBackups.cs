@@ -85,7 +85,8 @@ public sealed class NamespaceBackups(TimeProvider clock) : IDisposable
                 $"volumes/{space}",
                 $"back up the volumes of namespace {space}",
                 async () => await run.RunAsync(await SiteAsync(context, dueAt, cancellationToken), cancellationToken),
-                Describe
+                Describe,
+                Phases.BackUpVolumes
             );
         }
     }

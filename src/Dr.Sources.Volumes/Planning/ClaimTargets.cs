@@ -86,7 +86,7 @@ internal static class ClaimTargets
             Codes.Volumes.Kept,
             name,
             $"{(hasSurvived ? "keeps its surviving files" : "is left as it is")}, because {why}",
-            "to replace them with those of the point, stop its pods and restore the claim with --overwrite"
+            "to replace them, use `dr-restore rollback`, or stop its pods and restore the claim with --overwrite"
         );
 
     private static VolumeFill FillOf(PlannedClaim claim, VolumeSnapshot snapshot, ClusterStorage cluster) =>

@@ -144,9 +144,9 @@ internal static class StoringSteps
     }
 
     private static Decision DecisionOf(RestorePlan plan, VolumeSnapshot snapshot) =>
-        new(
+        new Decision(
             $"volume {snapshot.Name}",
             $"gets {HumanText.Size(snapshot.Bytes)}, and LOSES all that was written since {HumanText.Time(plan.RequiredVolumes.MomentOf(snapshot))}",
             WriteDecisions.OfRollback(plan.RequiredVolumes, snapshot)
-        );
+        ).About(snapshot, hasReason: !plan.RequiredVolumes.Writes.ContainsKey(snapshot.Name));
 }

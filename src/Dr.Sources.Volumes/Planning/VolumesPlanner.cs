@@ -112,17 +112,25 @@ internal static class VolumesPlanner
 
     public static IEnumerable<Decision> Decisions(RestorePlan plan, VolumesRestorePlan volumes) =>
         volumes
-            .Targets.Select(target => new Decision(
-                $"volume {target.Snapshot.Name}",
-                $"{HumanText.Size(target.Snapshot.Bytes)} of {HumanText.Time(volumes.MomentOf(target.Snapshot))} into {target.Path} on {target.Host}",
-                (target.Moves ? $"it moves from {target.Node}, and its node affinity follows; " : "")
-                    + (
-                        volumes.KeepsExisting(target)
-                            ? "if the directory holds data, it is left as it is"
-                            : WriteDecisions.OfRestore(volumes, target.Snapshot, $"{target.Path}.before-{plan.Run}")
-                    )
-            ))
-            .Concat(volumes.Fills.Select(fill => FillPlanner.DecisionOf(plan, fill)))
+            .Targets.Select(target =>
+                new Decision(
+                    $"volume {target.Snapshot.Name}",
+                    $"{HumanText.Size(target.Snapshot.Bytes)} of {HumanText.Time(volumes.MomentOf(target.Snapshot))} into {target.Path} on {target.Host}",
+                    (target.Moves ? $"it moves from {target.Node}, and its node affinity follows; " : "")
+                        + (
+                            volumes.KeepsExisting(target)
+                                ? "if the directory holds data, it is left as it is"
+                                : WriteDecisions.OfRestore(volumes, target.Snapshot, $"{target.Path}.before-{plan.Run}")
+                        )
+                )
+                    .About(target.Snapshot, hasReason: !volumes.KeepsExisting(target))
+                    .AsDetail(volumes.IsRebuild)
+            )
+            .Concat(
+                volumes.Fills.Select(fill =>
+                    FillPlanner.DecisionOf(plan, fill).About(fill.Snapshot, fill.Replaces).AsDetail(volumes.IsRebuild)
+                )
+            )
             .Concat(volumes.Databases.Select(DecisionOf))
             .Concat(
                 volumes
@@ -153,11 +161,11 @@ internal static class VolumesPlanner
         volumes.KeepsFiles || (volumes.IsRebuild && !target.Moves);
 
     public static Decision DecisionOf(PlannedDatabase database) =>
-        new(
+        new Decision(
             $"database {database.Name}",
             $"{database.Engine} on {string.Join(", ", database.Servers.Select(server => $"{server.Claim} ({server.Member.Role.ToString().ToLowerInvariant()})"))}",
             database.OtherMembers is { } doubt ? $"it {doubt}" : "its files are recovered before its pods get them"
-        );
+        ).AsDetail(database.OtherMembers is null);
 
     // A released volume often stays in the cluster after a new one has taken its directory.
     private static List<VolumeSnapshot> WithoutSuperseded(IReadOnlyList<VolumeSnapshot> snapshots) =>

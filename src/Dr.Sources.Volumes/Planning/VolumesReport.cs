@@ -7,7 +7,7 @@ using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Planning;
 
-/// <summary>What the report of a run says about its volumes. Pure.</summary>
+/// <summary>What the plan and the report of a run say about its volumes. Pure.</summary>
 internal static class VolumesReport
 {
     public static SourceVerdict? Evaluate(Manifest manifest, RestorePlan plan, RestoreReport report) =>
@@ -44,9 +44,58 @@ internal static class VolumesReport
                         .. (volumes.Databases ?? []).Select(database => (database.Name, database.Description)),
                         .. volumes.OldData.Select(place => ("old data", place)),
                     ]
-                ),
+                )
+                {
+                    Checked = Checked(volumes),
+                    Summary = volumes.OldData.Count == 0 ? [] : [("old data", HumanText.Some(volumes.OldData))],
+                },
             ]
             : [];
+
+    /// <summary>A rebuild has one line for all volumes.</summary>
+    public static PlanLines? Describe(RestorePlan plan)
+    {
+        if (plan.Volumes is not { IsRebuild: true } volumes || volumes.Snapshots().ToList() is not [_, ..] snapshots)
+        {
+            return null;
+        }
+
+        var applications = HumanText.Some(snapshots.Select(snapshot => snapshot.Application()));
+        var size = HumanText.Size(snapshots.Sum(snapshot => snapshot.Bytes));
+        var oldest = HumanText.Time(snapshots.Min(volumes.MomentOf));
+        return new([])
+        {
+            Summary =
+            [
+                (
+                    HumanText.Count(snapshots.Count, "volume"),
+                    $"{size} of {applications}; the oldest files are of {oldest}"
+                ),
+            ],
+        };
+    }
+
+    /// <summary>A claim as kubectl names it; null for a volume without a claim, and for anything else.</summary>
+    public static string? NameOf(string volume) =>
+        ClaimName.Find(volume) is { Namespace: not VolumeSnapshot.Unbound } claim && $"{claim}" == volume
+            ? $"pvc/{claim}"
+            : null;
+
+    private static IEnumerable<string> Checked(VolumesObservation volumes)
+    {
+        if (volumes.Files > 0)
+        {
+            yield return $"{HumanText.Count(volumes.Files, "file")} ({HumanText.Size(volumes.Bytes)}) verified";
+        }
+
+        var serving = (volumes.Databases ?? []).Where(database => database.IsServing == true).ToList();
+        if (serving.Count > 0)
+        {
+            yield return volumes.Databases!.Count == 1
+                ? $"{serving[0].Engine} answers"
+                : $"{serving.Count} of {volumes.Databases.Count} databases answer";
+        }
+    }
 
     private static double SecondsOfOthers(RestorePlan plan, RestoreReport report) =>
         CriticalPath.Least([

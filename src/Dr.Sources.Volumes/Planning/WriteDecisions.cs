@@ -49,15 +49,20 @@ internal static class WriteDecisions
         return $"{Stored}; files of about {HumanText.Size(different)} differ, {parts}{recovery}";
     }
 
+    /// <summary>The short form of a decision about a volume.</summary>
+    /// <param name="hasReason">Whether the reason says what becomes of data that the volume has.</param>
+    public static Decision About(this Decision decision, VolumeSnapshot snapshot, bool hasReason) =>
+        decision.Briefly(VolumesReport.NameOf(snapshot.Name), hasReason ? $"{decision.Value}; {decision.Why}" : null);
+
     public static Decision Downtime(VolumesRestorePlan volumes)
     {
         var rate = volumes.BytesPerSecond ?? RestoreTimes.AssumedRate;
         var seconds = FixedSeconds + volumes.Snapshots().Sum(snapshot => SecondsOf(volumes, snapshot, rate));
-        return new(
+        return new Decision(
             "downtime",
             $"about {HumanText.Rough(TimeSpan.FromSeconds(seconds))}, and the restart of its pods",
             $"at {HumanText.Size((long)rate)}/s from the store, {(volumes.BytesPerSecond is null ? "which no proof has measured" : "as in the last proof")}"
-        );
+        ).Briefly();
     }
 
     private static double SecondsOf(VolumesRestorePlan volumes, VolumeSnapshot snapshot, double rate)

@@ -135,7 +135,8 @@ internal sealed class DatabaseProof(
                     $"proof/database@{database.Name}",
                     $"restore and check {database.Name}",
                     () => trial.RunAsync(database, isGuess, stop.Token),
-                    result => Describe(result.Verdict)
+                    result => Describe(result.Verdict),
+                    Phases.CheckDatabases
                 );
                 if (verdict is not null)
                 {

@@ -8,6 +8,7 @@ using Dr.LiveCluster.Verification;
 using Dr.LiveCluster.Workloads;
 using Dr.Recovery;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Transfers;
 using Dr.Stores;
@@ -28,6 +29,8 @@ internal sealed class ApplicationAction(
     private readonly ApplicationBoard _board = new(files.Transfers, clock);
 
     public string Name => RebuildSteps.Application;
+
+    public string Phase => Phases.RestoreApplications;
 
     public bool RerunOnResume => true;
 

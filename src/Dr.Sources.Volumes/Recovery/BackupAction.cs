@@ -3,6 +3,7 @@ using Dr.Findings;
 using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.Volumes.Capture;
 using Dr.Sources.Volumes.Planning;
 
@@ -12,6 +13,8 @@ namespace Dr.Sources.Volumes.Recovery;
 internal sealed class BackupAction(RestoreBackup backup) : IStepAction
 {
     public string Name => StoringSteps.Backup;
+
+    public string Phase => Phases.BackUpVolumes;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

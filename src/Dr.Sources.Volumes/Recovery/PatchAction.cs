@@ -3,6 +3,7 @@ using Dr.Findings;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Transfers;
@@ -26,6 +27,8 @@ internal sealed class PatchAction(
     private const int AtOnce = 3;
 
     public string Name => VolumesSteps.Patch;
+
+    public string Phase => Phases.Restore;
 
     public bool RerunOnResume => true;
 

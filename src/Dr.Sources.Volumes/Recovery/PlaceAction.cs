@@ -3,6 +3,7 @@ using Dr.Infrastructure.NodeAccess;
 using Dr.Infrastructure.Wording;
 using Dr.Recovery;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
@@ -13,6 +14,8 @@ namespace Dr.Sources.Volumes.Recovery;
 internal sealed class PlaceAction(HostSet hosts, VolumeStaging staging, TargetCheck check) : IStepAction
 {
     public string Name => VolumesSteps.Place;
+
+    public string Phase => Phases.Restore;
 
     public bool RerunOnResume => true;
 

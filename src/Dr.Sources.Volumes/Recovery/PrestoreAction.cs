@@ -1,5 +1,6 @@
 using Dr.Modules.Restores;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.Volumes.Capture;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
@@ -10,6 +11,8 @@ namespace Dr.Sources.Volumes.Recovery;
 internal sealed class PrestoreAction(RestoreBackup backup, TargetApi api) : IStepAction
 {
     public string Name => StoringSteps.Prestore;
+
+    public string Phase => Phases.Prepare;
 
     public bool RerunOnResume => true;
 

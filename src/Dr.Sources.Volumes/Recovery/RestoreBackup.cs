@@ -132,7 +132,15 @@ internal sealed class RestoreBackup(
         public void Report(RunEvent value)
         {
             var text = value.Text.Length == 0 ? "" : $"{value.Step}: {value.Text}";
-            context.Progress.Report(value with { Step = context.Step.Id, Kind = RunEventKind.Progressed, Text = text });
+            context.Progress.Report(
+                value with
+                {
+                    Step = context.Step.Id,
+                    Kind = RunEventKind.Progressed,
+                    Text = text,
+                    Phase = null,
+                }
+            );
         }
     }
 }

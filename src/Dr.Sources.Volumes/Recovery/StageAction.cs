@@ -3,6 +3,7 @@ using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Transfers;
 
@@ -17,6 +18,8 @@ internal sealed class StageAction(
 ) : IStepAction
 {
     public string Name => VolumesSteps.Stage;
+
+    public string Phase => Phases.Prepare;
 
     public bool RerunOnResume => true;
 

@@ -24,29 +24,17 @@ public sealed class RestoreOutcomeTests
     }
 
     [Theory]
-    [InlineData(
-        ItemState.Reached,
-        ApplicationState.Works,
-        "restored and verified; the application works, with the files of 1970"
-    )]
-    [InlineData(ItemState.Older, ApplicationState.Works, "the application works, with the files of 1970")]
-    [InlineData(ItemState.Older, ApplicationState.DoesNotWork, "the application does not work: why; 1 older")]
+    [InlineData(ItemState.Reached, ApplicationState.Works, "restored and verified")]
+    [InlineData(ItemState.Older, ApplicationState.Works, "the workloads are ready; 1 item is older")]
+    [InlineData(ItemState.Older, ApplicationState.DoesNotWork, "the application does not work: why; 1 item is older")]
     [InlineData(ItemState.Reached, ApplicationState.DoesNotWork, "the application does not work: why")]
     [InlineData(
         ItemState.Reached,
         ApplicationState.NotChecked,
         "restored and verified; the application is not known to work: why"
     )]
-    [InlineData(
-        ItemState.NotChecked,
-        ApplicationState.Works,
-        "INCOMPLETE: 1 not checked; see the items; the application is not known"
-    )]
-    [InlineData(
-        ItemState.NotRestored,
-        ApplicationState.Works,
-        "INCOMPLETE: 1 not restored; see the items; the application is not known"
-    )]
+    [InlineData(ItemState.NotChecked, ApplicationState.Works, "INCOMPLETE: 1 item is not checked")]
+    [InlineData(ItemState.NotRestored, ApplicationState.Works, "INCOMPLETE: 1 item is not restored")]
     public void The_worst_check_of_the_application_changes_the_headline_and_not_the_exit_code(
         ItemState state,
         ApplicationState check,
@@ -63,7 +51,7 @@ public sealed class RestoreOutcomeTests
 
         var outcome = RestoreOutcome.Of(rows, [], workloads, files);
 
-        Assert.StartsWith(headline, outcome.Headline, StringComparison.Ordinal);
+        Assert.Equal(headline, outcome.Headline);
         Assert.Equal(RestoreOutcome.Of(rows, []).Code, outcome.Code);
     }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using Dr.Testing.CommandLine;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
@@ -30,7 +31,7 @@ internal sealed class RunningProgram : IDisposable
             RedirectStandardError = true,
             WorkingDirectory = call.Folder,
         };
-        foreach (var (name, value) in call.Environment)
+        foreach (var (name, value) in FullOutput.Variables.Concat(call.Environment))
         {
             start.Environment[name] = value;
         }

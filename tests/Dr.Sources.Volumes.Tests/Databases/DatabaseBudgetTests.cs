@@ -82,7 +82,7 @@ public sealed class DatabaseBudgetTests(SharedApiServer servers) : IAsyncLifetim
 
         var start = new ProcessStartInfo(
             Path.Combine(AppContext.BaseDirectory, "dr-service"),
-            ["prove", "production", "--config", _lab.PathOf("dr.yaml")]
+            ["prove", "production", "--verbose", "--config", _lab.PathOf("dr.yaml")]
         )
         {
             RedirectStandardError = true,

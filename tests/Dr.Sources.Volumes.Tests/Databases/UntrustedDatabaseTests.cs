@@ -79,7 +79,7 @@ public sealed class UntrustedDatabaseTests(SharedApiServer servers) : IAsyncLife
 
         proof.AssertDatabases("data:/pg onlyRead");
         Assert.Contains(reason, proof.FindingAbout("data:/pg"), StringComparison.Ordinal);
-        Assert.EndsWith("data:/pg only read", $"{proof.Json["headline"]}", StringComparison.Ordinal);
+        Assert.EndsWith("; 1 database only read", $"{proof.Json["headline"]}", StringComparison.Ordinal);
     }
 
     [Fact]

@@ -45,7 +45,7 @@ public sealed class ProgramFixture : IDisposable
     /// <summary>Null: the built-in sources.</summary>
     public IReadOnlyList<ISourceModule>? Modules { get; init; }
 
-    public Dictionary<string, string> Variables { get; } = [];
+    public Dictionary<string, string> Variables { get; } = new(FullOutput.Variables);
 
     /// <summary>A complete configuration whose etcd is unreachable.</summary>
     public string Configuration =>

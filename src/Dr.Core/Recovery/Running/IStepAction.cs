@@ -15,6 +15,9 @@ public interface IStepAction
     /// <summary>True if it only reads or writes temporary files. A run that fails before any other step begins releases its hosts.</summary>
     bool IsPreparation => false;
 
+    /// <summary>The phase of the progress that begins with it; null if it belongs to the current one.</summary>
+    string? Phase => null;
+
     /// <exception cref="Dr.Errors.DrException">It could not be done; the run stops here and can be resumed.</exception>
     Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken);
 }

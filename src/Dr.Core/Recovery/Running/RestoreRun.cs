@@ -83,7 +83,9 @@ public sealed class RestoreRun(IReadOnlyList<IStepAction> actions, TimeProvider 
     {
         var startedAt = clock.GetTimestamp();
         journal.Append(Entry(step, RunEventKind.Started, step.Title, 0));
-        progress.Report(new RunEvent(step.Id, RunEventKind.Started, step.Title));
+        progress.Report(
+            new RunEvent(step.Id, RunEventKind.Started, step.Title) { Phase = _actions[step.Action].Phase }
+        );
         try
         {
             var context = new StepContext(plan, step, folder.Path, state.Attempt(step), state.Outcomes, progress)

@@ -61,10 +61,20 @@ internal sealed class RunFailures(RestorePlan plan)
         var next = isReset ? AfterReset(state) : Next(changing.Count == 0);
         return new DrException(
             CodeOf(known, found),
-            string.Join('\n', known.Select(error => error.Message).Concat(found.Select(TextOf))),
+            string.Join('\n', [.. known.Select(error => error.Message), .. found.Select(TextOf), .. Outage(state)]),
             hints.Length == 0 ? next : $"{hints}; then {next}",
             known[0].InnerException
         );
+    }
+
+    // The barriers are known only to the process that made the plan.
+    private static IEnumerable<string> Outage(RunState state)
+    {
+        bool HasReached(PlanBarrier barrier) => state.Changing.Any(step => step.HoldsUp.Contains(barrier));
+
+        return HasReached(PlanBarrier.ServicesStopped) && !HasReached(PlanBarrier.WorkloadsAwaited)
+            ? ["what the run has stopped may stay DOWN until you resume or undo it"]
+            : [];
     }
 
     private static bool IsHeld(Exception error) =>

@@ -5,11 +5,11 @@ namespace Dr.Infrastructure.CommandLine.Progress;
 /// <summary>Shows a run's events on stderr until it is disposed.</summary>
 internal abstract class ProgressView : IProgress<RunEvent>, IAsyncDisposable
 {
-    public static async Task<ProgressView> CreateAsync(ProgramEnvironment environment, bool quiet) =>
-        quiet ? new NoProgress()
-        : environment.IsErrorTerminal && environment.Variable("TERM") != "dumb"
-            ? await LiveProgress.CreateAsync(environment)
-        : new LineProgress(environment.Error, environment.Clock);
+    public static ProgressView Create(ProgramEnvironment environment, bool isQuiet, bool isVerbose) =>
+        isQuiet ? new NoProgress()
+        : isVerbose ? new StepLines(environment.Error, environment.Clock)
+        : environment.IsErrorTerminal && environment.Variable("TERM") != "dumb" ? new LivePhases(environment)
+        : new PhaseLines(environment);
 
     public abstract void Report(RunEvent value);
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Dr.Infrastructure.Wording;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.MySql.Format;
 using Dr.Sources.MySql.Planning;
 using Dr.Sources.MySql.Recovery.Definitions;
@@ -11,6 +12,8 @@ namespace Dr.Sources.MySql.Recovery.Loading;
 internal sealed class LoadAction(TargetServer server, PointScripts scripts, TimeProvider clock) : IStepAction
 {
     public string Name => MySqlSteps.Load;
+
+    public string Phase => Phases.Restore;
 
     // A server that crashed after the last row may have lost acknowledged writes; see below.
     public bool RerunOnResume => true;

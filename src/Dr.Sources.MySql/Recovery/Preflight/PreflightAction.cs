@@ -1,5 +1,6 @@
 using Dr.Modules.Restores;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.MySql.Planning;
 
 namespace Dr.Sources.MySql.Recovery.Preflight;
@@ -8,6 +9,8 @@ namespace Dr.Sources.MySql.Recovery.Preflight;
 internal sealed class PreflightAction(MySqlPreflight preflight, RestoreSource source) : IStepAction
 {
     public string Name => MySqlSteps.Preflight;
+
+    public string Phase => Phases.Check;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -4,6 +4,7 @@ using Dr.Findings;
 using Dr.Infrastructure.FileSystem;
 using Dr.Infrastructure.Wording;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.MySql.Client;
 using Dr.Sources.MySql.Format;
 using Dr.Sources.MySql.Planning;
@@ -18,6 +19,8 @@ namespace Dr.Sources.MySql.Recovery.Tables;
 internal sealed class StageTablesAction(TargetServer server, PointScripts scripts) : IStepAction
 {
     public string Name => TablePlanner.Stage;
+
+    public string Phase => Phases.Prepare;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -4,6 +4,7 @@ using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Json;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.MySql.Client;
 using Dr.Sources.MySql.Planning;
 
@@ -16,6 +17,8 @@ internal sealed class SwapTablesAction(TargetServer server, PointScripts scripts
     private static readonly TimeSpan s_afterChange = TimeSpan.FromMinutes(10);
 
     public string Name => TablePlanner.Swap;
+
+    public string Phase => Phases.Restore;
 
     /// <summary>What the swap of this run has decided; null if it has not started, or an earlier release ran it.</summary>
     public static async Task<TableRelations?> ReadRelationsAsync(

@@ -2,6 +2,7 @@ using System.Globalization;
 using Dr.Findings;
 using Dr.Recovery;
 using Dr.Recovery.Running;
+using Dr.Runs;
 using Dr.Sources.MySql.Format;
 using Dr.Sources.MySql.Planning;
 using Dr.Sources.MySql.Recovery.Definitions;
@@ -14,6 +15,8 @@ namespace Dr.Sources.MySql.Recovery.Verifying;
 internal sealed class VerifyAction(TargetServer server, PointScripts? scripts) : IStepAction
 {
     public string Name => MySqlSteps.Verify;
+
+    public string Phase => Phases.Verify;
 
     // After the run ends, Rancher writes to the database, and those writes are not damage.
     public bool RerunOnResume => false;

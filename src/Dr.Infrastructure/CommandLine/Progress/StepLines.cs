@@ -4,10 +4,10 @@ using Dr.Runs;
 namespace Dr.Infrastructure.CommandLine.Progress;
 
 /// <summary>
-/// Writes one line per event, for logs and scripts: <c>TIME begin|note|end|fail STEP TEXT</c>. The format is a stable interface.
+/// For <c>--verbose</c>: one line per event, <c>TIME begin|note|end|fail STEP TEXT</c>. The format is a stable interface.
 /// Byte counts are reported every ten seconds.
 /// </summary>
-internal sealed class LineProgress(TextWriter writer, TimeProvider clock) : ProgressView
+internal sealed class StepLines(TextWriter writer, TimeProvider clock) : ProgressView
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
     private readonly Lock _lock = new();
