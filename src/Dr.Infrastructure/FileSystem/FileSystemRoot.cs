@@ -5,6 +5,8 @@ namespace Dr.Infrastructure.FileSystem;
 /// <summary>The folder of a store: turns keys into paths that cannot lead out of it.</summary>
 internal sealed class FileSystemRoot(FileSystemStoreOptions options)
 {
+    public const string MountTable = "/proc/self/mountinfo";
+
     public string Path { get; } = System.IO.Path.TrimEndingDirectorySeparator(System.IO.Path.GetFullPath(options.Root));
 
     /// <summary>Fails if the folder is missing or not mounted. Both would otherwise look like an empty store.</summary>
@@ -57,10 +59,10 @@ internal sealed class FileSystemRoot(FileSystemStoreOptions options)
     private static bool IsMountPoint(string folder)
     {
         var wanted = System.IO.Path.TrimEndingDirectorySeparator(System.IO.Path.GetFullPath(folder));
-        return File.ReadLines("/proc/self/mountinfo").Any(line => Unescape(line.Split(' ')[4]) == wanted);
+        return File.ReadLines(MountTable).Any(line => Unescape(line.Split(' ')[4]) == wanted);
     }
 
     // why: the kernel writes blanks, tabs, line ends and backslashes in mountinfo as octal
-    private static string Unescape(string field) =>
+    public static string Unescape(string field) =>
         field.Replace("\\040", " ").Replace("\\011", "\t").Replace("\\012", "\n").Replace("\\134", "\\");
 }

@@ -16,6 +16,8 @@ public sealed class FileSystemStoreOptions : IStoreSettings
 
     public bool IsLocal => true;
 
+    public bool IsOnAnotherMachine() => NetworkMounts.Contain(Root, File.ReadLines(FileSystemRoot.MountTable));
+
     public string? Locate(string prefix) =>
         Root is [_, ..] ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(Path.Join(Root, prefix))) : null;
 

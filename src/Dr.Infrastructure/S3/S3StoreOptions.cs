@@ -110,6 +110,8 @@ public sealed record S3StoreOptions : IStoreSettings
 
     public bool IsReadOnly => AsOf is not null;
 
+    public bool IsOnAnotherMachine() => Endpoint?.IsLoopback != true;
+
     public string Locate(string prefix) => $"{Endpoint} {Bucket}/{prefix}";
 
     public string Describe(string prefix) => $"s3://{Bucket}/{prefix} {Endpoint}";

@@ -10,6 +10,9 @@ public interface IStoreSettings
     /// <summary>Reading it never waits for the network.</summary>
     bool IsLocal => false;
 
+    /// <summary>Whether its data is known to be on another machine. Sends no request.</summary>
+    bool IsOnAnotherMachine();
+
     bool LocksObjects => false;
 
     /// <summary>It was opened with <see cref="At"/>.</summary>
