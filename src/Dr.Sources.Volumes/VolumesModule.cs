@@ -124,6 +124,12 @@ public sealed class VolumesModule(VolumeTools tools) : IApplicationData
         IReadOnlyList<TrustedKey> trusted
     ) => new StoredTimelines(Engines, store, layout, trusted);
 
+    public Task<IReadOnlySet<string>?> FindClaimsAsync(
+        SourceContext context,
+        string? clusterUid,
+        CancellationToken cancellationToken
+    ) => ExistingClaims.FindAsync(context, clusterUid, cancellationToken);
+
     /// <remarks>It restores the files of the claims that the same plan restores.</remarks>
     public Inventory Target(ItemRequest request, Inventory inventory)
     {

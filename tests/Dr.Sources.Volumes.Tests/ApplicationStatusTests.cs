@@ -56,6 +56,31 @@ public sealed class ApplicationStatusTests(SharedApiServer servers)
     }
 
     [Fact]
+    public async Task An_application_is_shown_as_deleted_before_a_backup_has_recorded_that()
+    {
+        using var fixture = await VolumeFixture.StartAsync(servers);
+        await fixture.AddAsync("data");
+        await fixture.AddOtherAsync("media");
+        var point = await fixture.BackUpAsync();
+        await fixture.RunAsync(0, "dr-service prove production");
+        await fixture.DeleteAsync("pvc/data");
+
+        var status = await fixture.RunAsync(0, "dr-restore status");
+        var details = await fixture.RunAsync(3, $"dr-restore status -n {fixture.Space}");
+
+        var restore = $"kept until 20.*\ndr-restore restore namespace/{fixture.Space} --from {point}";
+        Assert.Matches($"(?s)1 of 1 application protected.*Deleted applications.*{restore}", status.Out);
+        Assert.Matches($"(?s)DELETED.*{restore}", details.Out);
+
+        await fixture.DeleteAsync($"pv/{fixture.Space}-data");
+        await fixture.BackUpAsync();
+        await fixture.AddAsync("data");
+        var restored = (await fixture.RunAsync(0, "dr-restore status --json")).Json["clusters"]![0]!;
+        Assert.Empty(restored["deleted"]!.AsArray());
+        Assert.True((bool)Assert.Single(restored["kept"]!.AsArray())!["exists"]!);
+    }
+
+    [Fact]
     public async Task A_directory_is_a_tar_stream_with_its_owner_and_an_outdated_one_is_reported()
     {
         using var fixture = await VolumeFixture.StartAsync(servers);

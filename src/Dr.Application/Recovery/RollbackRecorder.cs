@@ -23,9 +23,12 @@ internal sealed class RollbackRecorder : IProgress<RunEvent>
     {
         (_plan, _setup, _records) = (plan, setup, new(setup.RunsFolder));
         var now = setup.Clock.GetUtcNow();
-        _record =
-            _records.Find(plan.Run)
-            ?? new(plan.Run, plan.Inventory.Cluster, rollback.Namespace, $"{rollback}", rollback.UndoOf(plan.Run))
+        _record = _records.Find(plan.Run) is { } earlier
+            ? earlier with
+            {
+                IsResumed = true,
+            }
+            : new(plan.Run, plan.Inventory.Cluster, rollback.Namespace, $"{rollback}", rollback.UndoOf(plan.Run))
             {
                 StartedAt = now,
                 ActiveAt = now,

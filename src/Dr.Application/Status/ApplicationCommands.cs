@@ -1,3 +1,5 @@
+using System.CommandLine;
+using Dr.Application.Configuration;
 using Dr.Catalogs;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Hosts;
@@ -16,6 +18,12 @@ public static class ApplicationCommands
     {
         var (_, _, application, timeline) = report;
         var name = application.Name;
+        if (application.Deleted is { } deleted)
+        {
+            yield return new(RestoreOf(deleted, options), "Restore it");
+            yield break;
+        }
+
         yield return new($"{backUp} --namespace {name}", "Back it up before a change");
         yield return Restore($"history namespace/{name} --since 24h", "See what has changed");
         var good = timeline.Backups.Where(backup => backup.Problem is null || backup.HasOnlyFiles).ToList();
@@ -61,7 +69,29 @@ public static class ApplicationCommands
         Example Restore(string arguments, string purpose) => new($"dr-restore {arguments}{options}", purpose);
     }
 
+    /// <inheritdoc cref="Of" path="/param[@name='options']"/>
+    public static string RestoreOf(DeletedApplication deleted, string options) =>
+        $"dr-restore restore namespace/{deleted.Name} {(deleted.HasChanges ? "--before-deletion" : OptionOf(deleted.Backup))}{options}";
+
+    /// <summary>The options that select a cluster and its store, each with a space before it.</summary>
+    /// <param name="given">Those that select the store; null for the primary store of that file.</param>
+    public static string OptionsFor(DrConfiguration configuration, ClusterName cluster, string? given = null) =>
+        (configuration.Clusters.Count > 1 ? $" --cluster {cluster}" : "") + (given ?? FileOption(configuration));
+
     /// <summary>How <c>rollback</c> and <c>restore</c> name a backup.</summary>
     public static string OptionOf(ApplicationBackup backup) =>
         backup.Point is { } point ? $"--from {point}" : $"--at {RestoreMoment.Text(backup.Time)}";
+
+    internal static string FileOption(DrConfiguration configuration) =>
+        configuration.File == ConfigurationFile.SystemWide || configuration.Kit is not null
+            ? ""
+            : $" --config {SshCommandLine.QuoteIfNeeded(configuration.File)}";
+
+    /// <summary>The options of an invocation that all commands share, each with a space before it.</summary>
+    internal static string GivenIn(Invocation invocation) =>
+        string.Concat(
+            from option in invocation.Options.OfType<Option<string>>()
+            where option.Recursive && invocation.IsGiven(option)
+            select $" {option.Name} {SshCommandLine.QuoteIfNeeded(invocation.Value(option)!)}"
+        );
 }

@@ -1,8 +1,6 @@
-using System.CommandLine;
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Sandboxes;
 using Dr.Modules.Sources;
@@ -35,17 +33,14 @@ public sealed record ApplicationReport(
     public ApplicationReport WithCommands(DrConfiguration configuration, string? given = null)
     {
         var isSystemWide = configuration.File == ConfigurationFile.SystemWide;
-        var file =
-            isSystemWide || configuration.Kit is not null
-                ? ""
-                : $" --config {SshCommandLine.QuoteIfNeeded(configuration.File)}";
+        var file = ApplicationCommands.FileOption(configuration);
 
         // The packaged service must own what a backup writes.
         var account =
             configuration.Release is { } release ? $"{release.Exec} "
             : isSystemWide && new ServerPrograms(null).Find(null, "as-dr-service") is not null ? "as-dr-service "
             : "";
-        var options = (configuration.Clusters.Count > 1 ? $" --cluster {Cluster}" : "") + (given ?? file);
+        var options = ApplicationCommands.OptionsFor(configuration, Cluster, given);
         return this with
         {
             Commands = [.. ApplicationCommands.Of(this, $"{account}dr-service backup {Cluster}{file}", options)],
@@ -79,14 +74,11 @@ public sealed record ApplicationReport(
         var timeline = await reader.ReadMomentsAsync(points.Catalog, listing, name, cancellationToken);
         var application =
             summary.Applications.FirstOrDefault(application => application.Name == name)
+            ?? summary.Deleted.Where(deleted => deleted.Name == name).Select(ApplicationStatus.Of).FirstOrDefault()
             ?? throw Unknown(summary, name, timeline);
-        var shared =
-            from option in invocation.Options.OfType<Option<string>>()
-            where option.Recursive && invocation.IsGiven(option)
-            select $" {option.Name} {SshCommandLine.QuoteIfNeeded(invocation.Value(option)!)}";
         return new ApplicationReport(invocation.Clock.GetUtcNow(), cluster.Name, application, timeline).WithCommands(
             configuration,
-            string.Concat(shared)
+            ApplicationCommands.GivenIn(invocation)
         );
     }
 

@@ -38,6 +38,21 @@ public sealed record ApplicationStatus(
     /// <summary>Those that were run on this machine, newest first.</summary>
     public IReadOnlyList<RollbackRecord> Rollbacks { get; private init; } = [];
 
+    /// <summary>How long the newest of those took that ran without an interruption; null if there is none.</summary>
+    public double? RollbackSeconds =>
+        Rollbacks.Select(rollback => rollback.Duration?.TotalSeconds).FirstOrDefault(seconds => seconds is not null);
+
+    /// <summary>Null unless it has no claim any more.</summary>
+    public DeletedApplication? Deleted { get; private init; }
+
+    public static ApplicationStatus Of(DeletedApplication deleted) =>
+        new(deleted.Name, [], [], [])
+        {
+            State = ProtectionState.Attention,
+            Problem = "deleted",
+            Deleted = deleted,
+        };
+
     /// <param name="findings">All of the cluster.</param>
     /// <returns>Worst first.</returns>
     public static IReadOnlyList<ApplicationStatus> Of(

@@ -8,8 +8,8 @@ namespace Dr.Application.Status;
 /// <summary>The status of applications, for a terminal.</summary>
 internal static class ApplicationStatusText
 {
-    private const int MaxRows = 20;
-    private const int MaxBackups = 10;
+    private const int MaxRows = 15;
+    private const int MaxDeleted = 3;
     private const int MaxKept = 5;
 
     public static void ShowRows(
@@ -33,7 +33,7 @@ internal static class ApplicationStatusText
                 HumanText.Size(application.Bytes),
                 application.DescribeLoss(now, HumanText.Rough),
                 ProvenOf(application, now),
-                RestoreOf(application),
+                RestoreTimeText.Of(application)?.Figure ?? "unknown",
                 StateOf(application) + (application.Interval is { } interval ? $"; {interval}" : "")
             );
         }
@@ -50,13 +50,47 @@ internal static class ApplicationStatusText
         console.WriteLine($"For details and commands, add -n {applications[0].Name}");
     }
 
-    public static void ShowKept(IAnsiConsole console, IReadOnlyList<KeptState> kept, bool all) =>
-        Section(
-            console,
-            KeptStateText.Heading,
-            kept.Select(state => (state.Name, state.Describe())),
-            all ? null : MaxKept
-        );
+    public static void ShowKept(
+        IAnsiConsole console,
+        IReadOnlyList<KeptState> kept,
+        IReadOnlyList<DeletedApplication> deleted,
+        bool all
+    )
+    {
+        foreach (var states in KeptStateText.ByHeading(kept, deleted))
+        {
+            Section(console, states.Key, states.Select(state => (state.Name, state.Describe())), all ? null : MaxKept);
+        }
+    }
+
+    /// <param name="options">See <see cref="ApplicationCommands.OptionsFor"/>.</param>
+    public static void ShowDeleted(
+        IAnsiConsole console,
+        IReadOnlyList<DeletedApplication> deleted,
+        DateTimeOffset now,
+        string options,
+        bool all
+    )
+    {
+        if (deleted.Count == 0)
+        {
+            return;
+        }
+
+        var shown = all ? deleted.Count : MaxDeleted;
+        console.Heading(KeptStateText.DeletedHeading);
+        foreach (var application in deleted.Take(shown))
+        {
+            var what =
+                $"{application.Name}: last backup {Ago(application.Backup.Time, now)}, {application.DescribeEnd()}";
+            console.Command(new(ApplicationCommands.RestoreOf(application, options), $"{what}. To restore it:"));
+        }
+
+        if (deleted.Count > shown)
+        {
+            console.WriteLine($"and {deleted.Count - shown} more; --all lists them");
+        }
+    }
 
     public static void ShowExtra(IAnsiConsole console, IReadOnlyList<ExtraData> extra, bool all) =>
         Section(
@@ -66,89 +100,23 @@ internal static class ApplicationStatusText
             all ? null : MaxKept
         );
 
-    public static void Show(IAnsiConsole console, ApplicationReport report, bool all)
-    {
-        var (now, cluster, application, timeline) = report;
-        console.Heading($"{application.Name} in {cluster}: {StateOf(application)}");
-        console.Facts(
-            ("size", HumanText.Size(application.Bytes)),
-            ("loss", application.DescribeLoss(now, HumanText.Rough)),
-            ("proven", ProvenOf(application, now)),
-            ("restore time", RestoreOf(application))
-        );
-        if (application.Interval is { } interval)
-        {
-            console.WriteLine($"It is {interval} instead of hourly, because {interval.Reason}.");
-        }
-
-        console.Findings(application.Findings);
-        var databases = application
-            .Databases.OrderBy(database => database.Failure is null)
-            .ThenBy(database => database.NotChecked is null);
-        Section(
-            "Claims",
-            application
-                .Claims.OrderBy(claim => claim.IsLeftOut)
-                .ThenBy(claim => claim.Moment)
-                .Select(claim => (claim.Name, Describe(claim, now))),
-            MaxRows
-        );
-        Section("Databases", ListedDatabase.Of(databases).SelectMany(database => database.ToLines(now)), MaxRows);
-        Section(
-            "Rollbacks",
-            application.Rollbacks.Select(rollback => (HumanText.Time(rollback.StartedAt), rollback.Describe())),
-            MaxKept
-        );
-        Section(
-            "Any moment, with --at",
-            timeline
-                .Windows.OrderByDescending(window => window.Until)
-                .Select(window => (window.Source, $"{window}{(window.Gap is { } gap ? $"; ends because {gap}" : "")}")),
-            MaxBackups
-        );
-        Section(
-            "Backups",
-            report.BackupsToShow().Select(backup => (ApplicationCommands.OptionOf(backup), Describe(backup, now))),
-            MaxBackups
-        );
-
-        ShowKept(console, timeline.Kept, all);
-        // A wrapped command cannot be copied.
-        console.Profile.Width = short.MaxValue;
-        console.Heading("Commands");
-        foreach (var command in report.Commands)
-        {
-            console.MarkupLineInterpolated($"[grey]# {command.Purpose}[/]");
-            console.WriteLine(TerminalText.Escape(command.CommandLine));
-        }
-
-        void Section(string heading, IEnumerable<(string, string)> rows, int most) =>
-            ApplicationStatusText.Section(console, heading, rows, all ? null : most);
-    }
-
     /// <param name="most">Null for all rows.</param>
-    private static void Section(IAnsiConsole console, string heading, IEnumerable<(string, string)> rows, int? most)
+    public static void Section(IAnsiConsole console, string heading, IEnumerable<(string, string)> rows, int? most)
     {
         if (rows.ToList() is [_, ..] lines)
         {
             console.Heading(heading);
-            console.Facts(
-                lines.Count > most
-                    ? [.. lines.Take(most.Value), ($"and {lines.Count - most} more", "--all lists them")]
-                    : lines
+            console.Unwrapped(() =>
+                console.Facts(
+                    lines.Count > most
+                        ? [.. lines.Take(most.Value), ($"and {lines.Count - most} more", "--all lists them")]
+                        : lines
+                )
             );
         }
     }
 
-    private static string Describe(StoredClaim claim, DateTimeOffset now) =>
-        claim.Moment is { } moment
-            ? $"{HumanText.Size(claim.Bytes)}, {HumanText.Count(claim.Files, "file")}, {Ago(moment, now)}; {claim.Copy}"
-            : $"{(claim.IsLeftOut ? "left out" : "NO BACKUP")}: {claim.Copy}";
-
-    private static string Describe(ApplicationBackup backup, DateTimeOffset now) =>
-        $"{Ago(backup.Time, now)}, {HumanText.Size(backup.Bytes)}, {(backup is { Problem: { } problem, HasOnlyFiles: false } ? $"WARNING: {problem}" : backup.Problem ?? backup.Kind)}";
-
-    private static string StateOf(ApplicationStatus application) =>
+    public static string StateOf(ApplicationStatus application) =>
         application.State switch
         {
             ProtectionState.Protected => "protected",
@@ -156,12 +124,9 @@ internal static class ApplicationStatusText
             _ => $"NOT PROTECTED: {application.Problem}",
         };
 
-    private static string ProvenOf(ApplicationStatus application, DateTimeOffset now) =>
+    public static string ProvenOf(ApplicationStatus application, DateTimeOffset now) =>
         application.ProvenAt is { } time ? Ago(time, now) : "not yet";
 
-    private static string RestoreOf(ApplicationStatus application) =>
-        application.RestoreSeconds is { } seconds ? HumanText.Rough(TimeSpan.FromSeconds(seconds)) : "unknown";
-
-    private static string Ago(DateTimeOffset time, DateTimeOffset now) =>
+    public static string Ago(DateTimeOffset time, DateTimeOffset now) =>
         $"{HumanText.Rough(now > time ? now - time : TimeSpan.Zero)} ago";
 }

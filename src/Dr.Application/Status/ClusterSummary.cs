@@ -44,6 +44,12 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
     /// <summary>The last states of deleted claims and replaced clusters.</summary>
     public IReadOnlyList<KeptState> Kept { get; init; } = [];
 
+    /// <summary>Newest first. They are not in <see cref="Applications"/>.</summary>
+    public IReadOnlyList<DeletedApplication> Deleted { get; init; } = [];
+
+    /// <inheritdoc cref="ClusterProtection.IsOnlyOnThisMachine"/>
+    public bool IsOnlyOnThisMachine { get; init; }
+
     /// <summary>Largest first.</summary>
     public IReadOnlyList<ExtraData> BeyondRetention { get; init; } = [];
 
@@ -141,6 +147,8 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
             Databases = databases.Extend(DatabaseList.Of(seen.Listing, modules)),
             Applications = verdict.Applications,
             Kept = seen.Kept,
+            Deleted = seen.Deleted,
+            IsOnlyOnThisMachine = seen.IsOnlyOnThisMachine,
             Listing = seen.Listing,
             NotProtected = SourceLosses.NotProtectedIn(seen),
             Findings = [.. verdict.Findings.Where(finding => finding.IsDegrading)],

@@ -15,7 +15,7 @@ public sealed record ClusterVerdict(
     IReadOnlyList<Finding> Findings
 )
 {
-    /// <summary>Worst first.</summary>
+    /// <summary>Worst first, without those that are deleted.</summary>
     public IReadOnlyList<ApplicationStatus> Applications { get; private init; } = [];
 
     /// <param name="seen">From <see cref="ProtectionReader"/>.</param>
@@ -49,7 +49,10 @@ public sealed record ClusterVerdict(
             [.. findings.OrderByDescending(finding => finding.Severity)]
         )
         {
-            Applications = applications,
+            Applications =
+            [
+                .. applications.ExceptBy(seen.Deleted.Select(deleted => deleted.Name), application => application.Name),
+            ],
         };
 
         bool IsNew(Finding finding) =>

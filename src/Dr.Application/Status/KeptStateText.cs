@@ -3,10 +3,23 @@ using Dr.Protection;
 
 namespace Dr.Application.Status;
 
-/// <summary>The last state of a claim or a cluster that is gone, in words. Pure.</summary>
+/// <summary>The last state of an application, a claim or a cluster, in words. Pure.</summary>
 public static class KeptStateText
 {
-    public const string Heading = "Gone, and still restorable";
+    public const string DeletedHeading = "Deleted applications";
+
+    /// <summary>Those that are gone, and those whose claim exists. A deleted application stands for its claims.</summary>
+    public static IEnumerable<IGrouping<string, KeptState>> ByHeading(
+        IEnumerable<KeptState> kept,
+        IReadOnlyList<DeletedApplication> deleted
+    ) =>
+        from state in kept
+        where !deleted.Any(application => state.Name.StartsWith($"{application.Name}/", StringComparison.Ordinal))
+        orderby state.Exists
+        group state by state.Exists ? "Earlier states of existing claims" : "Gone, and still restorable";
+
+    public static string DescribeEnd(this DeletedApplication deleted) =>
+        $"kept until {deleted.Until.UtcDateTime:yyyy-MM-dd}";
 
     public static string DescribeEnd(this KeptState state) =>
         state switch

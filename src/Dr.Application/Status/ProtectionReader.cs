@@ -3,7 +3,9 @@ using Dr.Catalogs;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Sources;
+using Dr.Modules.Topology;
 using Dr.Protection;
+using Dr.Runs;
 using Dr.Segments;
 using Dr.Stores;
 
@@ -37,13 +39,14 @@ public sealed class ProtectionReader(
         var reach = new RestoreReach(configuration, cluster, environment);
         var changes = await ListChangesAsync(catalog, seen, reach, cancellationToken);
         seen = reach.AddTo(seen, changes.Runs).With(changes.Logs.Damage).WithLogs(changes.Logs.Bytes);
-        seen = seen with { Kept = [.. KeptClusters(seen)] };
+        seen = seen with { Kept = [.. KeptClusters(seen)], IsOnlyOnThisMachine = IsOnlyOnThisMachine() };
         if (_data is not null && seen.Past.Any(entry => entry.Point.HasUsable(_data.Name)))
         {
             var query = new OverviewQuery(listing, cluster.Retention, seen.At)
             {
                 CanOpen = entry => reach.CanOpen(entry.Point, _data.Name),
                 IsPaced = cluster.Schedule.PacesVolumes,
+                ExistingClaims = await FindExistingAsync(seen, cancellationToken),
             };
             seen = WithApplications(seen, await TimelinesIn(catalog).ReadOverviewAsync(query, cancellationToken));
         }
@@ -60,7 +63,11 @@ public sealed class ProtectionReader(
         CancellationToken cancellationToken
     )
     {
-        var query = new OverviewQuery(listing, cluster.Retention, environment.Clock.GetUtcNow());
+        var reach = new RestoreReach(configuration, cluster, environment);
+        var query = new OverviewQuery(listing, cluster.Retention, environment.Clock.GetUtcNow())
+        {
+            CanOpen = entry => reach.CanOpen(entry.Point, _data!.Name),
+        };
         return _data is null
             ? new([], [], [])
             : await TimelinesIn(catalog).ReadMomentsAsync(application, query, cancellationToken);
@@ -79,6 +86,28 @@ public sealed class ProtectionReader(
         var isLater = oldest > source.Moment && seen.Applications.All(application => application.IsAfterPoint);
         return isLater ? source with { Moment = oldest } : source;
     }
+
+    // A kit is used on any machine, and its store may be a disk that was brought there.
+    private bool IsOnlyOnThisMachine()
+    {
+        var original = configuration.Original ?? configuration;
+        var stores = original.Copies.Select(copy => copy.Store).Append(original.Store);
+        return configuration.Kit is null && !stores.Any(options => options.Settings.IsOnAnotherMachine());
+    }
+
+    private Task<IReadOnlySet<string>?> FindExistingAsync(
+        ClusterProtection seen,
+        CancellationToken cancellationToken
+    ) =>
+        _data!.FindClaimsAsync(
+            configuration.ContextOf(cluster, [], environment, new Progress<RunEvent>()),
+            seen.Past.First().Point.ClusterUid,
+            cancellationToken
+        );
+
+    private bool HasChangesSince(DateTimeOffset time, ClusterProtection seen) =>
+        seen.At - time < cluster.Continuous?.Keep
+        && seen.Sources.Any(source => source is { Source: RestoreParts.Objects, FromChanges: true });
 
     private IApplicationTimelines TimelinesIn(Catalog catalog) =>
         _data!.TimelinesIn(store, catalog.Layout, catalog.Trusted);
@@ -154,6 +183,15 @@ public sealed class ProtectionReader(
         {
             Sources = [.. seen.Sources.Select(source => source == reached ? Adjust(source, seen) : source)],
             Extra = overview.Extra,
+            Deleted =
+            [
+                .. overview.Deleted.Select(deleted =>
+                    deleted with
+                    {
+                        HasChanges = HasChangesSince(deleted.Backup.Time, seen),
+                    }
+                ),
+            ],
             Kept = [.. seen.Kept, .. overview.Kept.Where(state => !state.IsOfReplacedCluster)],
         };
     }

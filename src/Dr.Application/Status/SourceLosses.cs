@@ -37,6 +37,26 @@ public static class SourceLosses
                     : Array.Empty<string>(),
             ];
 
+    /// <summary>For people: without the sources and claims that another backup protects. Their own lines have their loss.</summary>
+    /// <param name="names">From <see cref="NotProtectedIn"/>.</param>
+    public static IReadOnlyList<string> WithoutCovered(
+        IEnumerable<string> names,
+        IEnumerable<RestorableSource> sources,
+        IEnumerable<ApplicationStatus> applications
+    )
+    {
+        var claims =
+            from application in applications
+            where application.State == ProtectionState.Protected
+            from name in application
+                .Claims.Where(claim => claim.Moment is not null)
+                .Select(claim => claim.Name)
+                .Append($"{ClaimName.AllOf(application.Name)}")
+            select $"{RestoreParts.Volumes}:{name}";
+        var whole = sources.Where(source => source.Moment is not null).Select(source => source.Source);
+        return [.. names.Except(claims).Except(whole)];
+    }
+
     /// <summary>What would be lost of a source now.</summary>
     public static string Describe(this RestorableSource source, DateTimeOffset now) =>
         source.Moment is { } moment

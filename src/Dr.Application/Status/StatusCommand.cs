@@ -2,6 +2,7 @@ using System.CommandLine;
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
+using Spectre.Console;
 
 namespace Dr.Application.Status;
 
@@ -63,7 +64,7 @@ public sealed class StatusCommand : DrCommand
                 space,
                 cancellationToken
             );
-            invocation.Write(details, console => ApplicationStatusText.Show(console, details, invocation.Value(_all)));
+            invocation.Write(details, console => ApplicationReportText.Show(console, details, invocation.Value(_all)));
             return details.Application.State == ProtectionState.Protected ? null : ErrorCode.Degraded;
         }
 
@@ -85,12 +86,30 @@ public sealed class StatusCommand : DrCommand
         }
 
         var report = new StatusReport(invocation.Clock.GetUtcNow(), summaries);
-        invocation.Write(
-            report,
-            console =>
-                summaries.ForEach(summary => StatusText.Show(console, summary, report.At, invocation.Value(_all)))
-        );
+        invocation.Write(report, console => Show(console, report, configuration, invocation));
         return summaries.TrueForAll(summary => summary.State == ProtectionState.Protected) ? null : ErrorCode.Degraded;
+    }
+
+    private void Show(IAnsiConsole console, StatusReport report, DrConfiguration configuration, Invocation invocation)
+    {
+        ShowClusters(console);
+        if (!Screen.Fits(ShowClusters))
+        {
+            StatusText.ShowProblems(console, report.Clusters);
+        }
+
+        void ShowClusters(IAnsiConsole target)
+        {
+            foreach (var summary in report.Clusters)
+            {
+                var options = ApplicationCommands.OptionsFor(
+                    configuration,
+                    summary.Cluster,
+                    ApplicationCommands.GivenIn(invocation)
+                );
+                StatusText.Show(target, summary, report.At, options, invocation.Value(_all));
+            }
+        }
     }
 
     private sealed record StatusReport(DateTimeOffset At, IReadOnlyList<ClusterSummary> Clusters);

@@ -81,6 +81,12 @@ public sealed record ClusterProtection
     /// <summary>Of deleted claims and replaced clusters, newest first.</summary>
     public IReadOnlyList<KeptState> Kept { get; init; } = [];
 
+    /// <summary>Newest first. Until a point has recorded the deletion, each is also in <see cref="Applications"/>.</summary>
+    public IReadOnlyList<DeletedApplication> Deleted { get; init; } = [];
+
+    /// <summary>No store or copy is known to be on another machine.</summary>
+    public bool IsOnlyOnThisMachine { get; init; }
+
     /// <summary>Of the applications.</summary>
     public IReadOnlyList<ExtraData> Extra { get; init; } = [];
 

@@ -42,6 +42,15 @@ public sealed record RollbackRecord(RunId Run, ClusterName Cluster, string Appli
     /// <summary>When it has changed objects: one period for each of its processes that came so far.</summary>
     public IReadOnlyList<RollbackPeriod> Changes { get; init; } = [];
 
+    /// <summary>More than one process has worked on it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsResumed { get; init; }
+
+    /// <summary>How long it took, until its workloads were ready. Null unless it has finished without an interruption.</summary>
+    [JsonIgnore]
+    public TimeSpan? Duration =>
+        this is { State: RollbackState.Finished, IsResumed: false, Changes.Count: 1 } ? ActiveAt - StartedAt : null;
+
     [JsonIgnore]
     public bool HasStopped => Changes.Count > 0;
 

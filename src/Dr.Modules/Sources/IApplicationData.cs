@@ -26,6 +26,15 @@ public interface IApplicationData : ISourceModule
     /// <summary>The timelines of the applications in one store. It needs no identity.</summary>
     IApplicationTimelines TimelinesIn(IObjectReader store, StoreLayout layout, IReadOnlyList<TrustedKey> trusted);
 
+    /// <summary>Asks the cluster which claims it has now, as <c>NAMESPACE/CLAIM</c>.</summary>
+    /// <param name="clusterUid">Of the cluster that was backed up; null if it was not recorded.</param>
+    /// <returns>Null if this machine cannot ask it, if it does not answer soon, or if it is another cluster.</returns>
+    Task<IReadOnlySet<string>?> FindClaimsAsync(
+        SourceContext context,
+        string? clusterUid,
+        CancellationToken cancellationToken
+    );
+
     /// <summary>Prunes that data.</summary>
     ISharedData SharedData(SourceStorage storage);
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Dr.Catalogs;
 using Dr.Findings;
 using Dr.Manifests;
@@ -70,6 +71,9 @@ public sealed record OverviewQuery(CatalogListing Listing, RetentionPolicy Polic
 
     /// <inheritdoc cref="Schedules.SchedulePolicy.PacesVolumes"/>
     public bool IsPaced { get; init; }
+
+    /// <summary>Those that the cluster has now; null if only the store is known.</summary>
+    public IReadOnlySet<string>? ExistingClaims { get; init; }
 }
 
 /// <param name="Kept">The claims that are gone, newest first.</param>
@@ -77,6 +81,9 @@ public sealed record ApplicationOverview(IReadOnlyList<StoredApplication> Applic
 {
     /// <summary>The replaced clusters of which all claims have been restored.</summary>
     public IReadOnlyList<ClusterLife> Restored { get; init; } = [];
+
+    /// <summary>Newest first.</summary>
+    public IReadOnlyList<DeletedApplication> Deleted { get; init; } = [];
 
     /// <summary>Released volumes, and what restores have left on the nodes.</summary>
     public IReadOnlyList<ExtraData> Extra { get; init; } = [];
@@ -101,4 +108,9 @@ public sealed record RestorableMoments(
     IReadOnlyList<ApplicationBackup> Backups,
     IReadOnlyList<CoveredWindow> Windows,
     IReadOnlyList<KeptState> Kept
-);
+)
+{
+    /// <summary>Its row in the overview, as of the same reading; null if it has none.</summary>
+    [JsonIgnore]
+    public StoredApplication? Newest { get; init; }
+}

@@ -24,6 +24,8 @@ namespace Dr.Service.Api;
 /// <param name="Running">Its running jobs.</param>
 /// <param name="Next">Soonest first.</param>
 /// <param name="Pause">Who paused it and when; null if it is not paused.</param>
+/// <param name="Deleted">The applications that have no claim any more, while their last state is kept.</param>
+/// <param name="IsOnlyOnThisMachine">No store or copy is known to be on another machine.</param>
 internal sealed record ApiCluster(
     ClusterName Name,
     [property: JsonPropertyName("standing")] string Health,
@@ -41,7 +43,9 @@ internal sealed record ApiCluster(
     IReadOnlyList<Night> Nights,
     IReadOnlyList<ApiRunning> Running,
     IReadOnlyList<ApiDue> Next,
-    JobPause? Pause
+    JobPause? Pause,
+    IReadOnlyList<DeletedApplication> Deleted,
+    bool IsOnlyOnThisMachine
 )
 {
     public static ApiCluster Of(ClusterStatus status)
@@ -64,7 +68,9 @@ internal sealed record ApiCluster(
             status.Nights,
             [.. status.Running.Select(ApiRunning.Of)],
             [.. status.Next.Select(ApiDue.Of)],
-            status.Pause
+            status.Pause,
+            status.Deleted,
+            seen?.IsOnlyOnThisMachine ?? false
         );
     }
 }

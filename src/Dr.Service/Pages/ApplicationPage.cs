@@ -16,6 +16,11 @@ internal static class ApplicationPage
     public static Html Of(ApplicationReport report, Health health, string? whyUnknown, bool all)
     {
         var (now, cluster, application, timeline) = report;
+        if (application.Deleted is { } deleted)
+        {
+            return OfDeleted(report, deleted, all);
+        }
+
         var why = whyUnknown is null ? application.Problem : $"its backups cannot be read: {whyUnknown}";
 
         // The timeline may have a backup that the last poll has not seen.
@@ -38,7 +43,10 @@ internal static class ApplicationPage
             <dl class="facts">
             <div><dt>Loss now</dt><dd>{application.DescribeLoss(now, HumanText.Rough)}</dd>{interval}</div>
             <div><dt>Last proven</dt><dd>{ApplicationTable.Proven(application, now)}</dd></div>
-            <div><dt>Restore time</dt><dd>{ApplicationTable.RestoreTime(application)}</dd><dd>in a rebuild</dd></div>
+            <div><dt>Restore time</dt><dd>{ApplicationTable.RestoreTime(application)}</dd><dd>{RestoreTimeText.Of(
+                application
+            )?.Basis
+                ?? ""}</dd></div>
             <div><dt>Size</dt><dd>{HumanText.Size(application.Bytes)}</dd></div>
             </dl>
             {FindingList.Of(application.Findings)}
@@ -50,9 +58,18 @@ internal static class ApplicationPage
             <thead><tr><th scope="col">Claim</th><th scope="col" class="number">Size</th><th scope="col" class="number">Files</th>
             <th scope="col">Backed up</th><th scope="col">Snapshot</th></tr></thead>
             <tbody>{application.Claims.Select(claim => Row(claim, now))}</tbody></table></div></section>
-            {DatabaseTable.Of(application.Databases)}{KeptTable.Of(timeline.Kept)}
+            {DatabaseTable.Of(application.Databases)}{KeptTable.Of(timeline.Kept, [])}
             """;
     }
+
+    private static Html OfDeleted(ApplicationReport report, DeletedApplication deleted, bool all) =>
+        $"""
+            <header class="head"><h1>{deleted.Name}</h1><span class="standing attention">Deleted</span></header>
+            <p class="small">A namespace of <a href="/clusters/{report.Cluster}#deleted">{report.Cluster}</a></p>
+            <p class="why">It has no claim any more. Its last backup is {deleted.DescribeEnd()}.</p>
+            <dl class="commands">{report.Commands.Select(Command)}</dl>
+            <section><h2>Backups</h2>{Backups(report, all)}</section>
+            """;
 
     private static Html Command(Example command) =>
         $"<div><dt>{command.Purpose}</dt><dd><code>{command.CommandLine}</code></dd></div>";

@@ -46,16 +46,20 @@ internal static class ApplicationTable
             .Applications.Where(application => application.Problem is not null)
             .Take(Named)
             .Select(application => (Html)$" · {Link(cluster, application)}: {application.Problem}");
-        return cluster.Applications.Count == 0
+        var deleted =
+            cluster.Deleted.Count == 0
+                ? Html.None
+                : $""" · <a href="/clusters/{cluster.Name}#deleted">{cluster.Deleted.Count} deleted</a>""";
+        return cluster.Applications.Count + cluster.Deleted.Count == 0
             ? Html.None
-            : $"""<p class="why"><a href="/clusters/{cluster.Name}#applications">{Tally(cluster)}</a>{worst}</p>""";
+            : $"""<p class="why"><a href="/clusters/{cluster.Name}#applications">{Tally(cluster)}</a>{worst}{deleted}</p>""";
     }
 
     public static Html Proven(ApplicationStatus application, DateTimeOffset now) =>
         application.ProvenAt is { } time ? PageLabels.When(time, now) : $"not yet";
 
     public static string RestoreTime(ApplicationStatus application) =>
-        application.RestoreSeconds is { } seconds ? HumanText.Rough(TimeSpan.FromSeconds(seconds)) : "not measured";
+        RestoreTimeText.Of(application)?.Figure ?? "not measured";
 
     private static string Tally(ClusterStatus cluster) =>
         ApplicationStatus.Tally(

@@ -23,14 +23,14 @@ internal static class ClusterFacts
         cluster.Verdict?.Sources is not [_, ..] sources
             ? Html.None
             : $"""
-                <p class="small">Lost if the site is lost now: {string.Join(
+                <p class="small">Loss now of {string.Join(
                     "; ",
                     sources.GroupBy(source => source.Describe(cluster.At)).Select(same =>
-                        $"of {string.Join(", ", same.Select(source => source.Source))}, {same.Key}"
+                        $"{string.Join(", ", same.Select(source => source.Source))}: {same.Key}"
                     )
                 )}.
                 {(
-                    SourceLosses.NotProtectedIn(cluster.Protection!) is [_, ..] names
+                    NotProtected(cluster) is [_, ..] names
                         ? $"Not protected: {string.Join(", ", names.Take(5))}{(names.Count > 5 ? " and more" : "")}."
                         : ""
                 )}
@@ -41,6 +41,13 @@ internal static class ClusterFacts
                     )
                 )}</p>
                 """;
+
+    private static IReadOnlyList<string> NotProtected(ClusterStatus cluster) =>
+        SourceLosses.WithoutCovered(
+            SourceLosses.NotProtectedIn(cluster.Protection!),
+            cluster.Verdict!.Sources,
+            cluster.Applications
+        );
 
     private static Html Proven(ClusterStatus cluster)
     {
@@ -55,16 +62,8 @@ internal static class ClusterFacts
     private static Html Recovery(ClusterStatus cluster)
     {
         var wanted = cluster.Protection is { } seen ? $"objective: {HumanText.Rough(seen.Objective.RecoveryTime)}" : "";
-        var scope = cluster.Protection?.Prediction switch
-        {
-            { ApplicationsSeconds: not null } both =>
-                $"control plane: {HumanText.Rough(TimeSpan.FromSeconds(both.ControlPlaneSeconds))}; ",
-            { LacksVolumes: true } => "without the volumes; ",
-            _ => "",
-        };
-        return cluster.Protection?.PredictedRecovery is { } time
-            ? (Html)
-                $"<dd>about {HumanText.Rough(time)}</dd><dd>{scope}{(cluster.IsRehearsed ? "" : "data only; ")}{wanted}</dd>"
+        return cluster.RestoreTime is var (figure, basis)
+            ? (Html)$"<dd>{figure}</dd><dd>{basis}; {wanted}</dd>"
             : $"<dd>not measured</dd><dd>{wanted}</dd>";
     }
 

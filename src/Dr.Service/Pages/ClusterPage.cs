@@ -16,7 +16,8 @@ internal static class ClusterPage
     // Two weeks of nightly points. A link shows the rest.
     private const int Few = 14;
 
-    public static Html Of(ClusterStatus cluster, IReadOnlyList<KeptPoint> kept, bool all, Html actions)
+    /// <param name="options">See <see cref="ApplicationCommands.OptionsFor"/>.</param>
+    public static Html Of(ClusterStatus cluster, IReadOnlyList<KeptPoint> kept, bool all, Html actions, string options)
     {
         var points = cluster.Points;
         var findings = ClusterVerdict.WithoutSummary(cluster.Protection?.Findings ?? []);
@@ -30,10 +31,11 @@ internal static class ClusterPage
             <header class="head"><h1>{cluster.Name}</h1>{HealthMark.Of(cluster.Health)}</header>
             {(cluster.WhyUnknown is { } why ? $"""<p class="why">Its points cannot be read: {why}</p>""" : Html.None)}
             {JobLines.Paused(cluster.Pause)}
-            {ClusterFacts.Of(cluster)}
+            {ClusterFacts.Of(cluster)}{OnlyHereLine.Of([cluster])}
             {NightStrip.Of(cluster.Nights)}{NightStrip.Legend()}
             {FindingList.Of(findings)}
-            {ApplicationTable.Of(cluster, all)}{KeptTable.Of(cluster.Protection?.Kept ?? [])}
+            {ApplicationTable.Of(cluster, all)}{DeletedList.Of(cluster, options)}
+            {KeptTable.Of(cluster.Protection?.Kept ?? [], cluster.Deleted)}
             {FollowLines.Of(cluster.Followed, cluster.At, causes)}
             {CopyLines.Of(cluster.Copies)}
             {JobLines.Running(cluster.Running, cluster.At)}

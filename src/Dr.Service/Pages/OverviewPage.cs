@@ -16,7 +16,7 @@ internal static class OverviewPage
             <section class="answer">
             <h1>Would we survive tonight?</h1>
             <p class="verdict">{verdict.Answer}</p>
-            <p class="detail">{verdict.Detail}</p>
+            <p class="detail">{verdict.Detail}</p>{OnlyHereLine.Of(clusters)}
             </section>
             {FindingList.Of(troubles)}
             <div class="clusters">

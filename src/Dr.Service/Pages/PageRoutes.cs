@@ -52,7 +52,11 @@ internal sealed class PageRoutes(
 
         var kept = await keeping.ReadAsync(cluster) ?? [];
         var actions = await ActionsAsync(context, cluster);
-        return frame.Show(context, cluster.ToString(), ClusterPage.Of(seen, kept, all, actions));
+        return frame.Show(
+            context,
+            cluster.ToString(),
+            ClusterPage.Of(seen, kept, all, actions, ApplicationCommands.OptionsFor(configuration, cluster))
+        );
     }
 
     private async Task<IResult> ApplicationAsync(
@@ -62,10 +66,7 @@ internal sealed class PageRoutes(
         bool all = false
     )
     {
-        if (
-            status.Find(cluster) is not { } seen
-            || seen.Applications.FirstOrDefault(application => application.Name == name) is not { } application
-        )
+        if (status.Find(cluster) is not { } seen || seen.FindApplication(name) is not { } application)
         {
             return Results.NotFound();
         }
@@ -78,6 +79,12 @@ internal sealed class PageRoutes(
         catch (DrException exception)
         {
             seen = seen with { WhyUnknown = exception.Message };
+        }
+
+        // The last poll may be minutes older than the list of backups.
+        if (application.Deleted is null && timeline.Newest is { } newest)
+        {
+            application = seen.StatusWith(newest);
         }
 
         var report = new ApplicationReport(seen.At, cluster, application, timeline).WithCommands(configuration);

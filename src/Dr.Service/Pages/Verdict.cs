@@ -6,10 +6,13 @@ namespace Dr.Service.Pages;
 /// <summary>The overall answer and its explanation. It is never yes while any cluster is in doubt.</summary>
 internal sealed record Verdict(string Answer, string Detail)
 {
+    private const string OnlyHere = "Only if this machine does.";
+
     public static Verdict Of(IReadOnlyList<ClusterStatus> clusters)
     {
         var worst = clusters.Max(cluster => cluster.Health);
         var named = Names([.. clusters.Where(cluster => cluster.Health == worst)]);
+        var isOnlyHere = clusters.Any(cluster => cluster.IsOnlyOnThisMachine);
         return worst switch
         {
             // "Not all clusters" would imply that some are protected.
@@ -28,6 +31,8 @@ internal sealed record Verdict(string Answer, string Detail)
                 "Not all applications.",
                 $"Check {named}. {Return(clusters)}"
             ),
+            Health.Attention when isOnlyHere => new(OnlyHere, $"Check {named}. {Return(clusters)}"),
+            _ when isOnlyHere => new(OnlyHere, Return(clusters)),
             Health.Attention => new("Yes, but …", $"Check {named}. {Return(clusters)}"),
             _ => new("Yes.", Return(clusters)),
         };
@@ -55,10 +60,15 @@ internal sealed record Verdict(string Answer, string Detail)
 
         var who = clusters.Count == 1 ? $"{clusters[0].Name} can be restored" : "Every cluster can be restored";
         var age = HumanText.Rough(clusters.Max(cluster => cluster.ProvenAge!.Value));
-        var slowest = clusters.Max(cluster => cluster.Protection?.PredictedRecovery);
-        var what = clusters.All(cluster => cluster.IsRehearsed) ? "" : "the data ";
-        return slowest is { } time
-            ? $"{who} as it was {age} ago, {what}in about {HumanText.Rough(time)}."
+        var slowest = clusters.MaxBy(LongestSecondsOf)!;
+        return slowest.RestoreTime is var (figure, _)
+            ? $"{who} as it was {age} ago. That takes {figure}."
             : $"{who} as it was {age} ago.";
     }
+
+    private static double? LongestSecondsOf(ClusterStatus cluster) =>
+        cluster
+            .Applications.Select(application => application.RollbackSeconds)
+            .Append(cluster.Protection?.PredictedRecovery?.TotalSeconds)
+            .Max();
 }

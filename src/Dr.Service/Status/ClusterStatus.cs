@@ -62,6 +62,23 @@ internal sealed record ClusterStatus
     /// <summary>Worst first.</summary>
     public IReadOnlyList<ApplicationStatus> Applications => Verdict?.Applications ?? [];
 
+    public IReadOnlyList<DeletedApplication> Deleted => Protection?.Deleted ?? [];
+
+    /// <summary>It has backups, and no store or copy is known to be on another machine.</summary>
+    public bool IsOnlyOnThisMachine => Protection is { IsOnlyOnThisMachine: true, Newest: not null };
+
+    /// <summary>In words; null if no restore was timed yet.</summary>
+    public (string Figure, string Basis)? RestoreTime =>
+        Protection?.Prediction is { } prediction
+            ? RestoreTimeText.OfCluster(
+                prediction.Total.TotalSeconds,
+                prediction.ApplicationsSeconds is null ? null : prediction.ControlPlaneSeconds,
+                prediction.LacksVolumes,
+                IsRehearsed,
+                Applications
+            )
+            : null;
+
     private LogOverview Logs =>
         new(
             Followed.FirstOrDefault(status => status.Source == StreamIndex.Source)?.Newest,
@@ -99,6 +116,23 @@ internal sealed record ClusterStatus
             ProtectionState.Protected => Pause is null ? Health.Protected : Health.Attention,
             _ => Health.Unknown,
         };
+
+    /// <summary>Also one that is deleted; null if there is none of that name.</summary>
+    public ApplicationStatus? FindApplication(string name) =>
+        Applications
+            .Concat(Deleted.Select(ApplicationStatus.Of))
+            .FirstOrDefault(application => application.Name == name);
+
+    /// <summary>An application with the claims of a backup that was read after the last poll.</summary>
+    public ApplicationStatus StatusWith(StoredApplication newer)
+    {
+        var polled = Protection!.Applications.First(stored => stored.Name == newer.Name);
+        var seen = Protection with
+        {
+            Applications = [polled with { Claims = newer.Claims, Databases = newer.Databases }],
+        };
+        return ApplicationStatus.Of(seen, Logs, Verdict!.Findings, At)[0];
+    }
 
     public ProtectionState StateOf(ApplicationStatus application) =>
         WhyUnknown is null ? application.State : ProtectionState.Unknown;

@@ -63,7 +63,30 @@ internal sealed class ApplicationRow(ApplicationTimeline timeline, OverviewQuery
             select new KeptState(life.Snapshot.Name, Explain(life), backup, life.KeptUntil(retention.Policy.Deleted))
             {
                 IsOfReplacedCluster = life.Cluster is not null,
+                Exists = life.HasSameVolume || IsRecreated(life) || IsExcluded(life),
             };
+    }
+
+    /// <returns>Null unless all its claims are deleted, and their last state is kept.</returns>
+    public DeletedApplication? FindDeleted(RetentionContext retention)
+    {
+        if (timeline.Name == VolumeSnapshot.Unbound || HasClaimNow())
+        {
+            return null;
+        }
+        if (timeline.Present is { Snapshots.Count: > 0 } present)
+        {
+            return query.ExistingClaims is null
+                ? null
+                : new(timeline.Name, LastGood(present), present.CompletedAt.AddDays(retention.Policy.Deleted));
+        }
+        var gone = ListKept(retention).Where(state => state is { Exists: false, IsOfReplacedCluster: false }).ToList();
+        if (gone.MaxBy(state => state.Backup.Time) is not { } newest || Describe() is not null)
+        {
+            return null;
+        }
+        var bytes = gone.Where(state => state.Backup.Time == newest.Backup.Time).Sum(state => state.Backup.Bytes);
+        return new(timeline.Name, newest.Backup with { Bytes = bytes }, newest.Until!.Value);
     }
 
     /// <summary>What stays for as long as the user leaves it in the cluster.</summary>
@@ -95,6 +118,17 @@ internal sealed class ApplicationRow(ApplicationTimeline timeline, OverviewQuery
         }
     }
 
+    private bool HasClaimNow() =>
+        query.ExistingClaims?.Any(claim => claim.StartsWith($"{timeline.Name}/", StringComparison.Ordinal)) == true;
+
+    // A backup that ran during the deletion may have failed.
+    private ApplicationBackup LastGood(Backup present)
+    {
+        var offered = new OfferedBackups(timeline, _ => true);
+        var backups = timeline.Backups.Where(backup => backup.Snapshots.Count > 0).Select(offered.Describe);
+        return backups.FirstOrDefault(backup => backup.Problem is null) ?? offered.Describe(present);
+    }
+
     private BackupInterval? FindInterval() =>
         query.IsPaced && timeline.Captures is [{ Content.Pace: { Hours: > 1 } pace }, ..]
             ? new(pace.Hours, pace.DescribeCost())
@@ -106,10 +140,16 @@ internal sealed class ApplicationRow(ApplicationTimeline timeline, OverviewQuery
             { Cluster: not null } => "its cluster was replaced",
             { HasSameVolume: true } => "its state before it lost data",
             { IsRecreated: true } => "created again",
-            _ when !timeline.Points[0].HasVolumes
-                    || timeline.Points[0].LeftOut.Any(left => left.What == life.Snapshot.Name) => "no longer backed up",
+            _ when IsExcluded(life) => "no longer backed up",
+            _ when IsRecreated(life) => "created again",
             _ => "deleted",
         };
+
+    private bool IsRecreated(EndedLife life) =>
+        life.IsRecreated || query.ExistingClaims?.Contains(life.Snapshot.Name) == true;
+
+    private bool IsExcluded(EndedLife life) =>
+        !timeline.Points[0].HasVolumes || timeline.Points[0].LeftOut.Any(left => left.What == life.Snapshot.Name);
 
     /// <summary>The moment of the newest complete backup of a kind, or else when the application appeared.</summary>
     private DateTimeOffset AsOf(Func<Backup, bool> counts)

@@ -45,6 +45,12 @@ internal sealed class StoredTimelines(
                     cluster.IsAwaited && ClaimLives.IsRestored(cluster, timelines)
                 ),
             ],
+            Deleted =
+            [
+                .. rows.Select(row => row.FindDeleted(retention))
+                    .OfType<DeletedApplication>()
+                    .OrderByDescending(deleted => deleted.Backup.Time),
+            ],
             Extra = [.. rows.SelectMany(row => row.ListExtra())],
             Findings = timelines.Find(timeline => timeline.Name == VolumeSnapshot.Unbound)?.Present?.Findings ?? [],
         };
@@ -57,7 +63,8 @@ internal sealed class StoredTimelines(
             .ReadAsync(
                 query.Listing,
                 timeline =>
-                    ForEndedLives(timeline.Until(query.Now), retention)
+                    NeededCaptures
+                        .ForEndedLives(timeline.Until(query.Now), retention)
                         .Concat(timeline.Captures.Take(query.IsPaced ? 1 : 0)),
                 cancellationToken
             );
@@ -101,7 +108,8 @@ internal sealed class StoredTimelines(
     {
         var (listing, policy, now) = query;
         var reader = Reader(application);
-        var timeline = (await reader.ReadAsync(listing, OfferedBackups.CapturesIn, cancellationToken))[0];
+        var timeline = (await reader.ReadAsync(listing, NeededCaptures.OfferedAndNewest, cancellationToken))[0];
+        var row = new ApplicationRow(timeline.Until(now), query, engines);
         var usable = listing.UsableSince();
         var chains = await _segments.ListSinceAsync(RestoreParts.Etcd, NewestTimeIn(listing), cancellationToken);
         var objects = CoveredWindow.Of(await SegmentRun.ReadAsync(_segments, chains, null, cancellationToken), usable);
@@ -117,8 +125,11 @@ internal sealed class StoredTimelines(
                 .. objects.Select(window => window with { Source = RestoreParts.Objects, Stored = [] }),
                 .. await ReadWindowsAsync(reader, () => Task.FromResult(listing), cancellationToken),
             ],
-            [.. new ApplicationRow(timeline.Until(now), query, engines).ListKept(new(listing, policy, now))]
-        );
+            [.. row.ListKept(new(listing, policy, now))]
+        )
+        {
+            Newest = row.Describe(),
+        };
 
         async ValueTask<bool> HasObjectsAsync(CaptureBackup capture, CancellationToken stop)
         {
@@ -194,7 +205,8 @@ internal sealed class StoredTimelines(
             .ReadWithLogsAsync(
                 listing,
                 timeline =>
-                    ForEndedLives(timeline.Until(now), context)
+                    NeededCaptures
+                        .ForEndedLives(timeline.Until(now), context)
                         .Concat(timeline.Captures.Where(capture => capture.Entry.Kind == CaptureKind.Manual)),
                 cancellationToken
             );
@@ -218,26 +230,6 @@ internal sealed class StoredTimelines(
         (await new CaptureLog(store, layout, []).ListAsync(null, cancellationToken)).Max(same =>
             (DateTimeOffset?)same.First().CompletedAt
         );
-
-    /// <summary>The captures that show which claims exist, and the last state of those that are gone.</summary>
-    private static IEnumerable<CaptureBackup> ForEndedLives(ApplicationTimeline timeline, RetentionContext retention)
-    {
-        // That state may be in any capture.
-        if (new ClaimLives(timeline).Ended().Exists(retention.Keeps))
-        {
-            return timeline.Captures;
-        }
-        var ofReplaced = timeline.Captures.Where(capture =>
-            retention.Clusters.Any(cluster => capture.CompletedAt < cluster.ReplacedAt)
-        );
-        // A claim that no point has seen shows only in a capture that has outlasted its age.
-        var outlasted = retention.Now.AddHours(-retention.Policy.Hourly).AddDays(-2);
-        var oldest = timeline.Captures.Where(capture =>
-            capture.Entry.Kind != CaptureKind.Manual && capture.CompletedAt < outlasted
-        );
-        var needsNewest = timeline.CaptureAfterPoints is not null || timeline.Present?.HasApplication != true;
-        return timeline.Captures.Take(needsNewest ? 1 : 0).Concat(oldest.TakeLast(1)).Concat(ofReplaced);
-    }
 
     private static DateTimeOffset NewestTimeIn(CatalogListing listing) =>
         listing.UsableSince().Select(point => point.Time).DefaultIfEmpty().Max();

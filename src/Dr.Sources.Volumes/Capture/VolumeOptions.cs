@@ -115,11 +115,10 @@ internal sealed record VolumeOptions(VolumeTools Tools, EngineCatalog Engines) :
 
     /// <exception cref="ClusterException">The API server cannot be reached, or refuses.</exception>
     public Task<ApiClient> ConnectAsync(SourceContext context, CancellationToken cancellationToken) =>
-        ApiClient.ConnectAsync(
-            Connection ?? context.Configured.Select(source => source.Api).First(api => api is not null)!,
-            context.Clock,
-            cancellationToken
-        );
+        ApiClient.ConnectAsync(ConnectionIn(context), context.Clock, cancellationToken);
+
+    public ClusterConnectionOptions ConnectionIn(SourceContext context) =>
+        Connection ?? context.Configured.Select(source => source.Api).First(api => api is not null)!;
 
     public ISource CreateSource(SourceContext context) =>
         new VolumeSource(this, context, context.Jobs?.Since ?? context.Clock.GetUtcNow(), []);

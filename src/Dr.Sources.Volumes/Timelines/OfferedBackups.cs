@@ -32,10 +32,9 @@ internal sealed class OfferedBackups(ApplicationTimeline timeline, Func<CaptureB
     public List<ApplicationBackup> List()
     {
         var points = timeline.Points.Where(point => point.Snapshots.Count > 0);
-        return
-        [
-            .. points.Concat<Backup>(CapturesIn(timeline)).Select(Describe).OrderByDescending(backup => backup.Time),
-        ];
+        // After the deletion of its claims, a capture has at most their released volumes.
+        var captures = CapturesIn(timeline).Where(capture => !capture.IsUsable || capture.HasApplication);
+        return [.. points.Concat<Backup>(captures).Select(Describe).OrderByDescending(backup => backup.Time)];
     }
 
     public ApplicationBackup Describe(Backup backup) =>

@@ -117,7 +117,7 @@ public sealed class AppearanceTests(Chromium chromium) : BrowserSession(chromium
         await page.SetViewportSizeAsync(Width, 800);
         await page.GotoAsync(lab.Address.ToString());
 
-        Assert.Equal("Yes.", await page.Locator(".verdict").TextContentAsync());
+        Assert.Equal("Only if this machine does.", await page.Locator(".verdict").TextContentAsync());
         Assert.Equal(90, await page.Locator(".nights .proven, .nights .degraded").CountAsync());
         // a screen reader gets the same text for each night as the tooltip of its bar
         const string Received = "getComputedStyle(document.querySelector('.nights li'), '::before').content";

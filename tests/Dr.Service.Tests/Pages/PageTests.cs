@@ -56,7 +56,7 @@ public sealed partial class PageTests : IAsyncLifetime
     {
         await _fixture.StartAsync();
         await _fixture.Programs.Points.ProveAsync(await _fixture.PointAsync());
-        Assert.Contains("Yes.", await _fixture.ReadAsync("/"), StringComparison.Ordinal);
+        Assert.Contains("Only if this machine does.", await _fixture.ReadAsync("/"), StringComparison.Ordinal);
 
         Directory.Move(_fixture.Programs.PathOf("store"), _fixture.Programs.PathOf("unplugged"));
 
@@ -97,7 +97,7 @@ public sealed partial class PageTests : IAsyncLifetime
         await _fixture.StartAsync();
         var point = await _fixture.PointAsync();
         await _fixture.Programs.Points.ProveAsync(point);
-        Assert.Contains("Yes.", await _fixture.ReadAsync("/"), StringComparison.Ordinal);
+        Assert.Contains("Only if this machine does.", await _fixture.ReadAsync("/"), StringComparison.Ordinal);
 
         await _fixture.Schedule.PauseAsync(point.Cluster, "kim", CancellationToken.None);
         Assert.Contains("Needs attention", await _fixture.ReadAsync("/"), StringComparison.Ordinal);
@@ -199,7 +199,7 @@ public sealed partial class PageTests : IAsyncLifetime
         var finding = new Finding(Severity.Notice, "proof.not-covered", "objects", Skipped);
         await _fixture.Programs.Points.ProveAsync(await _fixture.PointAsync(), finding);
 
-        Assert.Contains("Yes.", await _fixture.ReadAsync("/"), StringComparison.Ordinal);
+        Assert.Contains("Only if this machine does.", await _fixture.ReadAsync("/"), StringComparison.Ordinal);
         Assert.Contains(Skipped, await _fixture.ReadAsync("/clusters/production"), StringComparison.Ordinal);
     }
 

@@ -61,14 +61,14 @@ public sealed partial class StoredDrillTests : IAsyncLifetime
         var point = await _fixture.PointAsync();
         await _fixture.Programs.Points.ProveAsync(point);
         var proven = await _fixture.ReadAsync("/");
-        Assert.Contains("0 s ago, the data in about 90 s.", proven, StringComparison.Ordinal);
+        Assert.Contains("0 s ago. That takes at least 90 s.", proven, StringComparison.Ordinal);
         const string DataOnly = "data only";
         Assert.Contains($"{DataOnly}; objective: 1 h", proven, StringComparison.Ordinal);
 
         await _fixture.Programs.Points.DrillAsync(point);
 
         var rehearsed = await _fixture.ReadAsync("/");
-        Assert.Contains("0 s ago, in about 90 s.", rehearsed, StringComparison.Ordinal);
+        Assert.Contains("0 s ago. That takes about 90 s.", rehearsed, StringComparison.Ordinal);
         Assert.DoesNotContain(DataOnly, rehearsed, StringComparison.Ordinal);
     }
 

@@ -54,7 +54,7 @@ public sealed class DamagedDatabaseTests(SharedApiServer servers) : IAsyncLifeti
         await _lab.ProveAsync(0);
         Assert.Contains(
             "last passed",
-            (await _lab.RunAsync(0, $"dr-service status -n {_lab.Space}")).Out,
+            (await _lab.RunAsync(0, $"dr-service status -n {_lab.Space} --all")).Out,
             StringComparison.Ordinal
         );
         await _lab.RunAsync(0, "dr-service prune production");

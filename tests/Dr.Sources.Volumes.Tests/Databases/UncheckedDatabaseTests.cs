@@ -20,7 +20,7 @@ public sealed class UncheckedDatabaseTests(SharedApiServer servers)
         await lab.RunAsync(0, "dr-service status");
         Assert.Matches(
             @"LevelDB, [^;]*; Dr has no check for LevelDB",
-            (await lab.RunAsync(3, $"dr-service status -n {lab.Space}")).Out
+            (await lab.RunAsync(3, $"dr-service status -n {lab.Space} --all")).Out
         );
 
         await lab.ProveAsync(0);

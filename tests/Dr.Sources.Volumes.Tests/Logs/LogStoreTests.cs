@@ -49,7 +49,7 @@ public sealed class LogStoreTests(SharedApiServer servers) : LogSite(servers)
             $"{(await Fixture.ProveAsync(0)).Json["changes"]!["covered"]}",
             StringComparison.Ordinal
         );
-        var status = $"dr-restore status -n {Fixture.Space}";
+        var status = $"dr-restore status -n {Fixture.Space} --all";
         Assert.Matches("data:/pg .*loss: the last .*continuous", (await Fixture.RunAsync(0, status)).Out);
         var digest = await Fixture.DigestAsync("data");
         var largest = Segments.MaxBy(file => new FileInfo(file).Length)!;

@@ -60,7 +60,7 @@ public sealed class LoggedCaptureTests(SharedApiServer servers) : LogSite(server
         Assert.Equal(digest, await Fixture.DigestAsync("data"));
         Assert.Contains(
             "the log of its database is missing",
-            (await Fixture.RunAsync(3, $"dr-restore status -n {Fixture.Space}")).Out,
+            (await Fixture.RunAsync(3, $"dr-restore status -n {Fixture.Space} --all")).Out,
             StringComparison.Ordinal
         );
         await Fixture.RestoreAsync(0, "data", point);

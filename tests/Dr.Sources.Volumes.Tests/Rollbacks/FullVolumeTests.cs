@@ -1,5 +1,6 @@
 using Dr.Errors;
 using Dr.Findings;
+using Dr.Protection;
 using Dr.Sources.Volumes.Tests.Databases;
 using Dr.Testing;
 using Dr.Testing.Servers;
@@ -85,6 +86,7 @@ public sealed class FullVolumeTests(SharedApiServer servers) : RollbackSite(serv
         await ResumeAsync(0);
 
         Assert.Contains(Codes.Run.Interrupted, status.Out, StringComparison.Ordinal);
+        Assert.True(RollbackRecords.In(Fixture.PathOf("state")).List(ClusterName.Parse("production"))[0].IsResumed);
         Assert.Equal(good, await ContentAsync());
     }
 

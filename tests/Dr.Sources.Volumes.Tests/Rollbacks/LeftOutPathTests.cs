@@ -29,7 +29,7 @@ public sealed class LeftOutPathTests(SharedApiServer servers) : RollbackSite(ser
         await Fixture.ProveAsync(0);
         Assert.Contains(
             "without *.bin, *.t m(p), /a/*/skip, /cache, random",
-            (await Fixture.RunAsync(0, $"dr-restore status -n {Fixture.Space}")).Out,
+            (await Fixture.RunAsync(0, $"dr-restore status -n {Fixture.Space} --all")).Out,
             StringComparison.Ordinal
         );
     }
