@@ -68,6 +68,7 @@ internal static class ObjectsText
         var names = findings
             .Where(finding => finding.Code == Codes.Objects.ChangesDiscarded)
             .Select(finding => finding.Subject)
+            .Order(StringComparer.Ordinal)
             .ToList();
         return names.Count == 0 ? [] : [(label, $"{HumanText.Some(names)}; later changes are discarded")];
     }

@@ -46,14 +46,14 @@ public static class PartChoice
             );
 
         Decision LeftOut(string part) =>
-            new(
+            new Decision(
                 $"{part} is left out",
                 "NOT restored",
                 !held.Contains(part) ? "the inventory has a place for it, and the point or file holds none"
                     : !placed.Contains(part) ? "the inventory has no place for it"
                     : only.Count > 0 && !only.Contains(part) ? "it was not asked for"
                     : (excluded.Find(rule => rule.Part == part) ?? catalog[part].AlternativeTo!).Reason
-            );
+            ).AsDetail(catalog[part].AlternativeTo is { } cover && parts.Contains(cover.Part));
     }
 
     private static IReadOnlyList<string> WithNeeded(

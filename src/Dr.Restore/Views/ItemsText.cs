@@ -96,7 +96,10 @@ internal sealed class ItemsText(IReadOnlyList<ISourceModule> modules, ProblemLis
         }
     }
 
-    private string Names(IEnumerable<RestoreItem> items) => problems.Names(items.Select(NameOf));
+    private string Names(IEnumerable<RestoreItem> items) =>
+        problems.Names(
+            items.GroupBy(item => item.Part, NameOf).SelectMany(names => names.Order(StringComparer.OrdinalIgnoreCase))
+        );
 
     private string NameOf(RestoreItem item) =>
         modules.FirstOrDefault(module => module.Name == item.Part)?.NameOf(item) ?? $"{item}";

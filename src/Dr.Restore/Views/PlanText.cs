@@ -12,6 +12,8 @@ namespace Dr.Restore.Views;
 /// <summary>A plan for the user: what changes, what is lost, and how long it takes.</summary>
 internal static class PlanText
 {
+    private const string Unknown = "unknown until a similar run or drill has finished";
+
     public static void Write(IAnsiConsole console, RestorePlan plan, Invocation invocation)
     {
         var modules = invocation.Modules();
@@ -69,13 +71,14 @@ internal static class PlanText
     private static string AgeOf(DateTimeOffset time, RestorePlan plan) =>
         time < plan.PlannedAt ? $" ({HumanText.Age(plan.PlannedAt - time)} ago)" : "";
 
-    // Without a similar run or drill, Dr does not know.
+    // A rollback has its downtime among the decisions.
     private static IEnumerable<(string, string)> Takes(RestorePlan plan) =>
         plan switch
         {
             { EstimatedSeconds: { } seconds } => [("takes", $"about {Rough(seconds)}")],
-            { LeastSeconds: >= 1 } => [("takes", $"at least {Rough(plan.LeastSeconds)}")],
-            _ => [],
+            { Inventory.Rollback: not null } => [],
+            { LeastSeconds: >= 1 } => [("takes", $"at least {Rough(plan.LeastSeconds)}; the rest is {Unknown}")],
+            _ => [("takes", Unknown)],
         };
 
     private static string Rough(double seconds) => HumanText.Rough(TimeSpan.FromSeconds(seconds));

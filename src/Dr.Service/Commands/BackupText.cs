@@ -36,7 +36,12 @@ internal static class BackupText
                 .. leftOut,
             ],
             Problems = [.. problems.Of(report.Findings)],
-            Next = report.Degraded ? [] : [new("To test a restore of it", $"dr-service prove {report.Cluster}")],
+            Next =
+            [
+                report.Degraded
+                    ? new("When you have fixed that", $"dr-service backup {report.Cluster}")
+                    : new("To test a restore of it", $"dr-service prove {report.Cluster}"),
+            ],
         };
     }
 

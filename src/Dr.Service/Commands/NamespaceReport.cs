@@ -105,7 +105,7 @@ internal sealed record NamespaceReport(
     private Screen ToScreen(Invocation invocation, bool isContinuous)
     {
         var stored = Snapshots.Where(snapshot => !snapshot.IsStale).ToList();
-        var names = invocation.Problems.Names(stored.Select(NameOf));
+        var names = invocation.Problems.Names(stored.Select(NameOf).Order(StringComparer.Ordinal));
         var size = HumanText.Size(stored.Sum(snapshot => snapshot.Bytes));
         return new()
         {

@@ -22,7 +22,10 @@ internal static class ProofText
         var compared = report
             .Rows.Where(row => row.State == SourceProofState.Compared)
             .ToLookup(row => row.Database is not null, row => row.Source);
-        var exempt = report.Rows.Where(row => row.Database?.Exemption is not null).ToList();
+        var exempt = report
+            .Rows.Where(row => row.Database?.Exemption is not null)
+            .OrderBy(row => row.Source, StringComparer.Ordinal)
+            .ToList();
         var engines = string.Join(", ", exempt.Select(row => row.Database!.Engine).Distinct());
         var untried = report
             .Trial.NotCovered.Where(part => !report.Findings.Any(finding => finding.Subject == part.What))
@@ -34,7 +37,9 @@ internal static class ProofText
             ("compared", problems.Names(compared[false])),
             (
                 "databases",
-                compared[true].Any() ? $"{problems.Names(compared[true])} passed the checks of their engines" : ""
+                compared[true].Any()
+                    ? $"{problems.Names(compared[true].Order(StringComparer.Ordinal))} passed the checks of their engines"
+                    : ""
             ),
             (
                 "only read",
@@ -56,6 +61,9 @@ internal static class ProofText
             {
                 Facts = [.. facts.Where(fact => fact.Value.Length > 0)],
                 Problems = [.. problems.Of(findings)],
+                Next = report.Trial.Passed is false
+                    ? [new("To get a point that restores", $"dr-service backup {report.Cluster}")]
+                    : [],
             }
         );
     }

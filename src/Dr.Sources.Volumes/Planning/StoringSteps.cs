@@ -126,7 +126,10 @@ internal static class StoringSteps
             : "the restored state has none";
         return
         [
-            .. volumes.Destinations().Select(target => DecisionOf(plan, target.Snapshot)),
+            .. volumes
+                .Destinations()
+                .OrderBy(target => target.Snapshot.Name, StringComparer.Ordinal)
+                .Select(target => DecisionOf(plan, target.Snapshot)),
             .. kept.Select(claim => new Decision($"volume {claim.Name}", "KEEPS its present files", why)),
             .. volumes.Databases.Select(VolumesPlanner.DecisionOf),
             WriteDecisions.Downtime(volumes),
@@ -148,5 +151,9 @@ internal static class StoringSteps
             $"volume {snapshot.Name}",
             $"gets {HumanText.Size(snapshot.Bytes)}, and LOSES all that was written since {HumanText.Time(plan.RequiredVolumes.MomentOf(snapshot))}",
             WriteDecisions.OfRollback(plan.RequiredVolumes, snapshot)
-        ).About(snapshot, hasReason: !plan.RequiredVolumes.Writes.ContainsKey(snapshot.Name));
+        ).About(
+            snapshot,
+            hasReason: !plan.RequiredVolumes.Writes.ContainsKey(snapshot.Name)
+                || plan.RequiredVolumes.WhyStagedLate(snapshot.Name) is not null
+        );
 }

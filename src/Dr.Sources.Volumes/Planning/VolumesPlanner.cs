@@ -142,11 +142,13 @@ internal static class VolumesPlanner
                     ))
             )
             .Concat(
-                volumes.Homeless.Select(snapshot => new Decision(
-                    $"volume {snapshot.Name}",
-                    "NOT restored",
-                    $"no host replaces its node {snapshot.Node} under volumes.nodes in the inventory"
-                ))
+                volumes.Homeless.Select(snapshot =>
+                    new Decision(
+                        $"volume {snapshot.Name}",
+                        "NOT restored",
+                        $"no host replaces its node {snapshot.Node} under volumes.nodes in the inventory"
+                    ).AsDetail()
+                )
             )
             .Concat(
                 plan.Inventory.RequiredVolumes.Exclude.Select(name => new Decision(

@@ -60,7 +60,9 @@ internal static class VolumesReport
             return null;
         }
 
-        var applications = HumanText.Some(snapshots.Select(snapshot => snapshot.Application()));
+        var applications = HumanText.Some(
+            snapshots.Select(snapshot => snapshot.Application()).Order(StringComparer.Ordinal)
+        );
         var size = HumanText.Size(snapshots.Sum(snapshot => snapshot.Bytes));
         var oldest = HumanText.Time(snapshots.Min(volumes.MomentOf));
         return new([])

@@ -44,7 +44,7 @@ public sealed class DatabaseHistoryTests
         var outcome = ProofOutcome.Of([new("etcd", SourceProofState.Compared, true, ""), Row(state)], isDamaged: false);
 
         Assert.Equal((true, code), (outcome.Passed, outcome.Code));
-        Assert.Contains(Name, outcome.Headline, StringComparison.Ordinal);
+        Assert.Contains(code is null ? "1 database only read" : Name, outcome.Headline, StringComparison.Ordinal);
     }
 
     [Theory]

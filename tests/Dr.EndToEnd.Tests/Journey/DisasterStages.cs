@@ -66,7 +66,13 @@ internal sealed class DisasterStages(JourneySite site)
 
         await site.Readme.RunNextAsync("dr-restore inventory");
         await site.User.RunAsync(@"sed -i 's/refill: \[\]/refill: [replicated]/' inventory.yaml");
-        await site.Readme.RunNextAsync("dr-restore run");
+        site.Screens.Compare(
+            "rebuild-plan",
+            await site.User.RunAsync(
+                "dr-restore plan latest-proven --store offsite --inventory inventory.yaml --at now"
+            )
+        );
+        site.Screens.Compare("rebuild", await site.Readme.RunNextAsync("dr-restore run"));
 
         await site.AssertHasIssuesAsync(_issues, _copied);
         Assert.Equal(_shop, await site.Shop.ReadStateAsync());
@@ -105,7 +111,7 @@ internal sealed class DisasterStages(JourneySite site)
         );
 
         await site.Blog.AssertWholeAsync();
-        Assert.Contains("Secret/blog/root: reached", report, StringComparison.Ordinal);
+        site.Screens.Compare("data-only", report);
     }
 
     private Task<string> LoadImageAsync(string name, int machine) => Cluster.LabAsync("load-image", name, $"{machine}");

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Dr.EndToEnd.Tests.Kit;
 using Dr.EndToEnd.Tests.Kit.Runbooks;
+using Dr.Testing.CommandLine;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Journey;
@@ -36,6 +37,8 @@ internal sealed class JourneySite : IAsyncDisposable
     }
 
     public KubeadmSite Cluster { get; }
+
+    public ApprovedScreens Screens { get; } = new("journey");
 
     public LabGitea Shop { get; }
 

@@ -33,5 +33,7 @@ public sealed class JourneyTests
             new("protect-again", disaster.ProtectAgainAsync),
             new("data-only", disaster.RestoreOnlyDataAsync)
         );
+
+        site.Screens.AssertApproved();
     }
 }

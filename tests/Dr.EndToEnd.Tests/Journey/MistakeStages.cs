@@ -28,6 +28,9 @@ internal sealed partial class MistakeStages(JourneySite site)
         // The cluster encrypts its Secrets.
         site.User.Examples["dr-restore rollback"] = "dr-restore rollback --kit rescue-kit.tar";
         site.User.Examples["2026-12-24T14:30:05.120Z"] = moment;
+        var plan = await site.User.RunAsync(
+            $"dr-restore rollback namespace/shop --at {moment} --kit rescue-kit.tar --dry-run"
+        );
         var report = await site.Readme.RunNextAsync("rollback namespace/shop --at");
 
         _undo = report.Trim().Split('\n')[^1];
@@ -35,6 +38,9 @@ internal sealed partial class MistakeStages(JourneySite site)
         Assert.Equal(["attach-first", "create-first", "push-first"], (await site.Shop.ListAsync()).Where(IsAdded));
         Assert.Equal(objects, await site.Shop.ListObjectsAsync());
         await site.Blog.AssertWholeAsync();
+        site.Screens.Compare("backup-namespace", backup);
+        site.Screens.Compare("rollback-plan", plan);
+        site.Screens.Compare("rollback", report);
     }
 
     public async Task UndoRollbackAsync()
@@ -42,7 +48,7 @@ internal sealed partial class MistakeStages(JourneySite site)
         await site.Shop.AddAsync("undone");
         site.User.Examples["run-20261224T144210Z-926598"] = UndoneRun().Match(_undo).Groups[1].Value;
 
-        await site.Readme.RunNextAsync("rollback namespace/shop --from");
+        site.Screens.Compare("undo", await site.Readme.RunNextAsync("rollback namespace/shop --from"));
 
         Assert.Equal(_upgraded, await site.Shop.ReadStateAsync());
     }
@@ -61,7 +67,7 @@ internal sealed partial class MistakeStages(JourneySite site)
             line => line.Contains("DROP TABLE gitea.public.issue", StringComparison.Ordinal)
         );
         site.User.Examples["2026-12-24T15:02:41.337Z"] = Moment().Match(drop).Groups[1].Value;
-        await site.Readme.RunNextAsync("rollback pvc/shop/postgres");
+        site.Screens.Compare("rollback-claim", await site.Readme.RunNextAsync("rollback pvc/shop/postgres"));
 
         await site.AssertHasIssuesAsync(issues, DateTimeOffset.MaxValue);
         Assert.Equal(state, await site.Shop.ReadStateAsync());
@@ -103,7 +109,7 @@ internal sealed partial class MistakeStages(JourneySite site)
         );
 
         site.User.Examples["dr-restore restore"] = "dr-restore restore --kit rescue-kit.tar";
-        await site.Readme.RunNextAsync("--before-deletion");
+        site.Screens.Compare("deletion", await site.Readme.RunNextAsync("--before-deletion"));
 
         await site.AssertHasIssuesAsync(issues, deleted);
         Assert.Equal(state, await site.Shop.ReadStateAsync());

@@ -34,7 +34,7 @@ internal sealed class ProtectionStages(JourneySite site)
         // A fast machine has proven the point before the first segment of the database's log is stored.
         await site.AwaitCoveredAsync();
 
-        await site.Readme.RunNextAsync("dr-restore status");
+        site.Screens.Compare("status", await site.Readme.RunNextAsync("dr-restore status"));
 
         await TakePictureAsync();
         await site.User.RunAsync(PostponeJobs);
@@ -46,7 +46,7 @@ internal sealed class ProtectionStages(JourneySite site)
         await site.User.RunAsync(ShortenRetention);
         await site.Blog.AddAsync("night");
         await site.AwaitCoveredAsync();
-        await site.User.RunAsync("as-dr-service dr-service backup production");
+        site.Screens.Compare("backup", await site.User.RunAsync("as-dr-service dr-service backup production"));
 
         var proof = await site.QueryAsync("as-dr-service dr-service prove production");
 

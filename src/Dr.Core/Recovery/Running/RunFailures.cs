@@ -108,7 +108,7 @@ internal sealed class RunFailures(RestorePlan plan)
     {
         if (hasChangedNothing)
         {
-            return $"start a new run: nothing was changed yet, and `dr-restore resume {plan.Run}` would reuse the old options and inventory";
+            return "start a new run with the same command: nothing was changed yet";
         }
 
         // This run did not change what another run holds.
@@ -142,5 +142,12 @@ internal sealed class RunFailures(RestorePlan plan)
         };
 
     private static DrException Failed(ErrorCode code, RestoreStep step, Exception why, string hint) =>
-        new(code, $"step {step.Id} ({step.Title}) failed: {why.Message}", hint, why);
+        new(
+            code,
+            why is DrException
+                ? $"{why.Message} (step {step.Id})"
+                : $"cannot {step.Title}: {why.Message} (step {step.Id})",
+            hint,
+            why
+        );
 }

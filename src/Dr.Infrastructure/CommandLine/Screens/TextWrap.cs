@@ -16,7 +16,8 @@ internal static partial class TextWrap
         var margin = new string(' ', indent);
         foreach (var paragraph in TerminalText.Escape(text).Split('\n'))
         {
-            var line = new StringBuilder(lines.Count == 0 ? prefix : "");
+            var isIndented = paragraph.StartsWith(' ');
+            var line = new StringBuilder(lines.Count == 0 ? prefix : new string(' ', isIndented ? 0 : prefix.Length));
             var isEmpty = true;
             foreach (Match word in Word().Matches(paragraph))
             {
