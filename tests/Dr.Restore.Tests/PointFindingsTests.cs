@@ -46,7 +46,7 @@ public sealed class PointFindingsTests(SharedMariaDb mariaDb) : IAsyncLifetime
         var resumed = await RunAsync(3, $"resume {RunId()} --json");
 
         Assert.Matches(
-            $@"exit code 3\)\s+warning +point\.shrunk mysql: .*hint: .*{good.Id}\s*$",
+            $@"report\.json\s+warning +point\.shrunk mysql: .*hint: .*{good.Id}\s*$",
             run.Out.ReplaceLineEndings(" ")
         );
         Assert.Contains("warning point.shrunk mysql", Findings(resumed));

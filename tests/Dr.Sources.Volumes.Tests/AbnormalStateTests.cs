@@ -51,7 +51,7 @@ public sealed class AbnormalStateTests(SharedApiServer servers)
         Assert.Equal([$"{fixture.Space}/data older"], VolumeFixture.Rows(restore));
         Assert.Contains($"volumes.not-mounted {fixture.Space}/data", VolumeFixture.Codes(restore.Json));
         Assert.Matches(
-            $@"exit code 3\)\s+volumes:{fixture.Space}/data: OLDER.*volumes\.partial",
+            $@" older +pvc/{fixture.Space}/data, as of .*volumes\.partial",
             (await fixture.RunAsync(3, $"dr-restore resume {restore.Json["run"]}")).Out.ReplaceLineEndings(" ")
         );
     }

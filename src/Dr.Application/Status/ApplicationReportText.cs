@@ -9,7 +9,7 @@ namespace Dr.Application.Status;
 internal static class ApplicationReportText
 {
     // What a line has beside its label.
-    private const int ValueWidth = Screen.Columns - 14;
+    private const int ValueWidth = SmallTerminal.Columns - 14;
 
     // The first of these that fits on a screen is shown.
     private static readonly Amount[] s_amounts =
@@ -33,7 +33,7 @@ internal static class ApplicationReportText
             return;
         }
 
-        var amount = s_amounts.FirstOrDefault(amount => Screen.Fits(trial => ShowBrief(trial, report, amount)));
+        var amount = s_amounts.FirstOrDefault(amount => SmallTerminal.Fits(trial => ShowBrief(trial, report, amount)));
         ShowBrief(console, report, amount ?? s_amounts[^1]);
     }
 
@@ -151,7 +151,7 @@ internal static class ApplicationReportText
         s_commands.TakeWhile(word => !command.CommandLine.Contains(word, StringComparison.Ordinal)).Count();
 
     private static IEnumerable<(string, string)> OneLine(string label, IEnumerable<string> items) =>
-        items.ToList() is [_, ..] all ? [(label, Screen.Join(all, ValueWidth))] : [];
+        items.ToList() is [_, ..] all ? [(label, SmallTerminal.Join(all, ValueWidth))] : [];
 
     private static IEnumerable<(string, string)> Labelled(string label, IEnumerable<string> lines) =>
         lines.Select((line, index) => (index == 0 ? label : "", line));

@@ -93,7 +93,7 @@ public sealed class StatusCommand : DrCommand
     private void Show(IAnsiConsole console, StatusReport report, DrConfiguration configuration, Invocation invocation)
     {
         ShowClusters(console);
-        if (!Screen.Fits(ShowClusters))
+        if (!SmallTerminal.Fits(ShowClusters))
         {
             StatusText.ShowProblems(console, report.Clusters);
         }

@@ -8,7 +8,7 @@ namespace Dr.Application.Status;
 internal static class StatusText
 {
     // What a line has beside its label.
-    private const int ValueWidth = Screen.Columns - 20;
+    private const int ValueWidth = SmallTerminal.Columns - 20;
     private const int MaxProblems = 8;
 
     /// <param name="options">See <see cref="ApplicationCommands.OptionsFor"/>.</param>
@@ -68,7 +68,7 @@ internal static class StatusText
             .. others
                 .Concat(ofApplications)
                 .Select(same =>
-                    $"{same.Key}: {Screen.Join([.. same.Distinct()], Screen.Columns - same.Key.Length - 2)}"
+                    $"{same.Key}: {SmallTerminal.Join([.. same.Distinct()], SmallTerminal.Columns - same.Key.Length - 2)}"
                 ),
         ];
     }
@@ -93,7 +93,7 @@ internal static class StatusText
         );
         if (SourceLosses.WithoutCovered(summary.NotProtected, summary.Sources, summary.Applications) is [_, ..] names)
         {
-            facts.Add(("not protected", Screen.Join(names, ValueWidth)));
+            facts.Add(("not protected", SmallTerminal.Join(names, ValueWidth)));
         }
 
         return facts;

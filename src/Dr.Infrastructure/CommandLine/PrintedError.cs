@@ -1,4 +1,5 @@
 using Dr.Errors;
+using Dr.Infrastructure.CommandLine.Screens;
 using Dr.Json;
 
 namespace Dr.Infrastructure.CommandLine;
@@ -63,7 +64,8 @@ internal sealed record PrintedError(ErrorCode Code, string Message, string Hint,
         environment.WriteMessage("error: ", Message);
         if (Hint.Length > 0)
         {
-            environment.WriteMessage("hint: ", Hint);
+            var width = environment.TextWidth(environment.IsErrorTerminal);
+            environment.Error.WriteLine(string.Join('\n', TextWrap.Hint("", Hint, "hint: ".Length, width)));
         }
 
         if (environment.Variable("DR_DEBUG") == "1")

@@ -5,7 +5,7 @@ namespace Dr.Infrastructure.CommandLine;
 
 /// <summary>Where a console writes.</summary>
 /// <param name="Width">See <see cref="ProgramEnvironment.TextWidth"/>.</param>
-internal sealed record TextOutput(TextWriter Writer, bool IsTerminal, int Width) : IAnsiConsoleOutput
+public sealed record TextOutput(TextWriter Writer, bool IsTerminal, int Width) : IAnsiConsoleOutput
 {
     public int Height => 24;
 

@@ -69,7 +69,7 @@ internal sealed record BatchReport(ClusterName Cluster, IReadOnlyList<BatchResul
                 Facts =
                 [
                     (Screen.Outcome, Result.Headline),
-                    .. items.Reached("restored", Applications.Select(result => result.Row)),
+                    .. items.Reached("restored", Applications.Select(result => result.DatedRow())),
                     ("run", $"{Run}; the report of each application is below {runs}"),
                 ],
                 Problems = items.Problems(

@@ -19,6 +19,10 @@ internal sealed record BatchResult(string Name, long Bytes, RestoreItem Row)
     [JsonIgnore]
     public bool WasTried { get; init; }
 
+    /// <summary>Its row with the time of its oldest data. It counts as kept if the run has written nothing.</summary>
+    public RestoreItem DatedRow() =>
+        Report is null ? Row : Row with { Moment = Report.Rows.Min(row => row.Moment), IsKept = !Report.HasWritten };
+
     /// <summary>The rows of its run that were not reached, or else its own row. Those that all applications have are named after it.</summary>
     public IEnumerable<RestoreItem> Causes() =>
         Report

@@ -50,13 +50,14 @@ internal sealed class ItemsText(IReadOnlyList<ISourceModule> modules, ProblemLis
         return [.. entries.Concat(explained).OrderBy(problem => problem.Severity)];
     }
 
-    private bool Explains(Finding finding, RestoreItem item) =>
-        finding.Message == item.Reason
-        || (
-            finding.IsDegrading
-            && item.State == ItemState.NotRestored
-            && (finding.Subject == item.Name || modules.Any(module => module.Explains(finding, item)))
-        );
+    // An older item keeps its entry, which has its time.
+    private bool Explains(Finding finding, RestoreItem item)
+    {
+        var isLost = finding.IsDegrading && item.State == ItemState.NotRestored;
+        return finding.Subject == item.Name
+            ? isLost || (finding.Message == item.Reason && item.State != ItemState.Older)
+            : isLost && modules.Any(module => module.Explains(finding, item));
+    }
 
     private static string LabelOf(RestoreItem item) => item.IsKept ? "kept" : RestoreOutcome.Describe(item.State);
 

@@ -27,7 +27,7 @@ internal static class ProofText
             .OrderBy(row => row.Source, StringComparer.Ordinal)
             .ToList();
         var engines = string.Join(", ", exempt.Select(row => row.Database!.Engine).Distinct());
-        var untried = report
+        var skipped = report
             .Trial.NotCovered.Where(part => !report.Findings.Any(finding => finding.Subject == part.What))
             .GroupBy(part => part.Why, part => part.What);
         (string Name, string Value)[] facts =
@@ -48,7 +48,7 @@ internal static class ProofText
                     : ""
             ),
             ("replayed", problems.Names((report.Changes?.Covered ?? []).Select(part => $"the changes of {part.Part}"))),
-            .. untried.Select(cause => ("not tried", $"{problems.Names(cause)}: {cause.Key}")),
+            .. skipped.Select(cause => ("not tried", $"{problems.Names(cause)}: {cause.Key}")),
         ];
 
         // The facts have these, and no step would change them.

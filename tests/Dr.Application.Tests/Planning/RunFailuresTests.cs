@@ -46,7 +46,11 @@ public sealed class RunFailuresTests
         );
 
         Assert.Equal(ErrorCode.Damaged, error.Code);
-        Assert.EndsWith("disk full\netcd is damaged; hint: restore another", error.Message, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "disk full (step mysql/schema)\netcd is damaged; hint: restore another",
+            error.Message,
+            StringComparison.Ordinal
+        );
     }
 
     private static RestoreStep Step(string action) => new(action, "", action, ["before"], $"undo {action}");

@@ -10,7 +10,7 @@ is_thawed() { read -r state <"$file" && [ "$state" = THAWED ]; }
 
 for _ in 1 2 3 4 5; do
   # The host sees the processes of the lab's pods, and finds this one by its name.
-  kubectl -n dr-system exec deploy/dr-service -- bash -c "exec -a backup-$$ dr-service backup production --namespace busy" >backup.log 2>&1 &
+  kubectl -n dr-system exec deploy/dr-service -- bash -c "COLUMNS=1000 exec -a backup-$$ dr-service backup production --namespace busy --verbose" >backup.log 2>&1 &
   command=$!
   until backup="$(pgrep -f "^backup-$$ ")"; do
     kill -0 "$command"

@@ -29,6 +29,7 @@ internal sealed class JourneySite : IAsyncDisposable
         {
             IsKept = Environment.GetEnvironmentVariable("DR_JOURNEY_KEEP") == "1",
             Observer = log.Record,
+            Columns = "100",
         };
         Shop = new LabGitea(Cluster, "shop");
         Blog = new LabBlog(Cluster);

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Dr.EndToEnd.Tests.Kit.Runbooks;
 using Dr.EndToEnd.Tests.Packaging;
+using Dr.Testing.CommandLine;
 using Dr.Testing.Runbooks;
 using Dr.Testing.Servers;
 
@@ -10,7 +11,8 @@ namespace Dr.EndToEnd.Tests.Kit;
 internal sealed class ChartSite(KubeadmSite site) : IDisposable
 {
     public const string Kubectl = "kubectl -n dr-system";
-    public const string InService = $"{Kubectl} exec deploy/dr-service --";
+    public const string InService =
+        $"{Kubectl} exec deploy/dr-service -- env DR_VERBOSE=1 COLUMNS={FullOutput.Unwrapped}";
 
     // A command that a restart of its pod has killed holds its lease for five minutes.
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(8);

@@ -1,4 +1,5 @@
 using Dr.EndToEnd.Tests.Kit.Runbooks;
+using Dr.Testing.CommandLine;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
@@ -198,11 +199,14 @@ internal sealed class KubeadmSite : IAsyncDisposable
         return result;
     }
 
+    /// <summary>The width at which programs wrap what a reader sees.</summary>
+    public string Columns { get; init; } = FullOutput.Unwrapped;
+
     /// <summary>Root on a machine. Each block has a shell of its own.</summary>
     public GuideReader ReaderOn(int machine) =>
         new(async step =>
         {
-            var script = $"exec 2>&1; set -e -o pipefail\n{step.Script}";
+            var script = $"exec 2>&1; set -e -o pipefail; export COLUMNS={Columns}\n{step.Script}";
             var result = await TryAsync("ssh", $"{machine}", script);
             return (result.ExitCode, result.Output);
         });

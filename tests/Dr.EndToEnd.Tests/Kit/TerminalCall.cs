@@ -26,6 +26,7 @@ internal static class TerminalCall
             start.Environment[name] = value;
         }
 
+        start.Environment["COLUMNS"] = "100";
         start.Environment["TERM"] = "xterm-256color";
         using var process = Process.Start(start) ?? throw new InvalidOperationException("script did not start");
         var console = process.StandardOutput.ReadToEndAsync(cancellationToken);

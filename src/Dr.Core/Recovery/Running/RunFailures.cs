@@ -108,7 +108,7 @@ internal sealed class RunFailures(RestorePlan plan)
     {
         if (hasChangedNothing)
         {
-            return "start a new run with the same command: nothing was changed yet";
+            return $"start a new run: nothing was changed yet. With the same options and inventory, `dr-restore resume {plan.Run}` also works";
         }
 
         // This run did not change what another run holds.

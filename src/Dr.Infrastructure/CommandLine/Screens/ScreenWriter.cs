@@ -50,10 +50,11 @@ public static class ScreenWriter
             _ => "34",
         };
         var width = console.Profile.Out.Width;
+        var indent = column + Gap.Length;
         return
         [
             .. console.Labelled(problem.Label, colour, problem.Text, column, width),
-            .. problem.Hint.Length == 0 ? [] : console.Labelled("", colour, $"hint: {problem.Hint}", column, width),
+            .. problem.Hint.Length == 0 ? [] : TextWrap.Hint(new string(' ', indent), problem.Hint, indent, width),
         ];
     }
 
@@ -68,7 +69,7 @@ public static class ScreenWriter
     {
         var name = TerminalText.Escape(label);
         var indent = column + Gap.Length;
-        var lines = TextWrap.Lines($"{name.PadRight(column)}{Gap}", text.ReplaceLineEndings("; "), indent, width);
+        var lines = TextWrap.Lines($"{name.PadRight(column)}{Gap}", text, indent, width);
         lines[0] = console.Paint(name, colour) + lines[0][name.Length..];
         return lines;
     }

@@ -41,6 +41,14 @@ internal static partial class TextWrap
         return lines;
     }
 
+    /// <summary>The lines after the first are to be copied, such as a part of dr.yaml, and stay as they are.</summary>
+    /// <inheritdoc cref="Lines"/>
+    public static List<string> Hint(string prefix, string hint, int indent, int width)
+    {
+        var lines = TerminalText.Escape(hint).Split('\n');
+        return [.. Lines(prefix, $"hint: {lines[0]}", indent, width), .. lines.Skip(1)];
+    }
+
     // A command is in backticks, or else it ends with its clause. A number stays with its unit, and a date with its time.
     [GeneratedRegex(
         @"\s*(\(?`[^`]*`\S*|(dr-restore|dr-service|kubectl) (?=[^;`]* -)[^;`]*;?|\d{4}-\d\d-\d\d \d\d:\S+|[\d.]+ (s|min|h|[KMGT]iB)\b\S*|\S+)"

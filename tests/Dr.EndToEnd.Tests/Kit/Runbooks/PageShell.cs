@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Dr.Testing.CommandLine;
 using Dr.Testing.Runbooks;
 using Dr.Testing.Servers;
 
@@ -20,6 +21,7 @@ internal sealed class PageShell : IDisposable
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             WorkingDirectory = folder,
+            Environment = { ["COLUMNS"] = FullOutput.Unwrapped },
         };
         foreach (var (name, value) in environment)
         {

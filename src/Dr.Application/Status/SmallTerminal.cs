@@ -4,7 +4,7 @@ using Spectre.Console;
 namespace Dr.Application.Status;
 
 /// <summary>What a small terminal shows at once.</summary>
-internal static class Screen
+internal static class SmallTerminal
 {
     public const int Lines = 24;
     public const int Columns = 100;
@@ -17,7 +17,7 @@ internal static class Screen
             {
                 Ansi = AnsiSupport.No,
                 ColorSystem = ColorSystemSupport.NoColors,
-                Out = new AnsiConsoleOutput(text),
+                Out = new TextOutput(text, IsTerminal: false, Columns),
             }
         );
         console.Profile.Width = Columns;
