@@ -113,6 +113,7 @@ internal sealed class ObjectsRestore(RestoreSetup setup) : IRestorePart
             : seen with
             {
                 Secrets = entries.FactsOf<RestoredSecrets>(ObjectsSteps.Secrets)?.Secrets,
+                Deleted = entries.FactsOf<RemovedObjects>(RollbackSteps.Remove)?.Names,
                 Workloads = entries.FactsOf<WorkloadsObservation>(ObjectsSteps.Wait),
             };
         var isReleased = plan.Inventory.RequiredObjects.Release;

@@ -25,7 +25,11 @@ internal static class ObjectsText
             source.CapturedAt
         )
         {
-            Summary = [("cluster", $"{target.Server}"), .. Discarded("to REPLACE", plan.Notices)],
+            Summary =
+            [
+                ("cluster", $"{target.Server}"),
+                .. Discarded("to REPLACE", plan.Notices, names => string.Join(", ", names)),
+            ],
         };
     }
 
@@ -38,7 +42,10 @@ internal static class ObjectsText
                     Checked = Checked(objects),
                     Summary =
                     [
-                        .. Discarded("replaced", report.Findings),
+                        .. Discarded("replaced", report.Findings, HumanText.Some),
+                        .. objects.Deleted is [_, ..] deleted
+                            ? new[] { ("deleted", $"{HumanText.Some(deleted)}; created later") }
+                            : [],
                         .. objects.Kept == 0
                             ? []
                             : new[] { ("kept", $"{HumanText.Count(objects.Kept, "object")} that existed already") },
@@ -50,9 +57,9 @@ internal static class ObjectsText
     public static bool IsDetail(Finding finding, IReadOnlyList<Finding> all) =>
         finding.Code switch
         {
-            Codes.Objects.OldVersionsKept or Codes.Objects.ChangesDiscarded or Codes.Objects.HistoryUnread =>
-                !finding.IsDegrading,
-            Codes.Objects.NothingMissing => all.Any(other => other.IsDegrading),
+            Codes.Objects.ChangesDiscarded => !finding.IsDegrading,
+            Codes.Objects.NothingMissing or Codes.Objects.HistoryUnread => !finding.IsDegrading
+                && all.Any(other => other.IsDegrading),
             // The refusal that they predict has happened.
             Codes.Objects.WouldBeRefused => all.Any(other =>
                 other.Code == Codes.Objects.Refused && other.Subject == finding.Subject
@@ -63,14 +70,19 @@ internal static class ObjectsText
             _ => false,
         };
 
-    private static IEnumerable<(string, string)> Discarded(string label, IEnumerable<Finding> findings)
+    /// <param name="list">A plan names all, because the user confirms them.</param>
+    private static IEnumerable<(string, string)> Discarded(
+        string label,
+        IEnumerable<Finding> findings,
+        Func<IEnumerable<string>, string> list
+    )
     {
         var names = findings
             .Where(finding => finding.Code == Codes.Objects.ChangesDiscarded)
             .Select(finding => finding.Subject)
             .Order(StringComparer.Ordinal)
             .ToList();
-        return names.Count == 0 ? [] : [(label, $"{HumanText.Some(names)}; later changes are discarded")];
+        return names.Count == 0 ? [] : [(label, $"{list(names)}; later changes are discarded")];
     }
 
     private static IEnumerable<string> Checked(ObjectsObservation objects)

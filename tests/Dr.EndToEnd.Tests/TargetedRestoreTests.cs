@@ -89,6 +89,15 @@ public sealed class TargetedRestoreTests : ShopCluster
         );
         (await RunAsync($"restore cm/settings -n shop {before} --yes")).AssertExitCode(3);
         Assert.EndsWith("settings=blue", await SettingsAsync("shop"), StringComparison.Ordinal);
+        (await RunAsync($"restore configmaps secret/typo -n shop {before} --overwrite --yes")).AssertError(
+            2,
+            "all objects of that type"
+        );
+        var pasted = await RunAsync($"restore configmaps shop/settings {before} --overwrite --dry-run --json");
+        Assert.Equal(
+            "ConfigMap/shop/settings",
+            $"{Assert.Single(pasted.AssertExitCode(0).Json["inventory"]!["objects"]!["select"]!.AsArray())}"
+        );
         await KubectlAsync("label namespace shop team=new");
         var replaced = await RunAsync($"restore cm/settings secret/login -n shop {before} --overwrite --yes --json");
         Assert.Equal(

@@ -42,6 +42,12 @@ internal static class ApplicationReportText
         var (now, _, application, timeline) = report;
         var backups = report.BackupsToShow();
         var windows = timeline.Windows.OrderByDescending(window => window.Until).DistinctBy(window => window.Source);
+        var moments = windows.Take(amount.Windows).Select(window => $"{window}: {window.Source}").ToList();
+        if (moments.Count > 0 && windows.Count() - moments.Count is > 0 and var others)
+        {
+            moments[^1] += $", and {others} more";
+        }
+
         List<(string, string)> facts =
         [
             .. FactsOf(application, now),
@@ -52,7 +58,7 @@ internal static class ApplicationReportText
                 application.Deleted is null ? timeline.Kept.Select(state => $"{state.Name} ({state.Why})") : []
             ),
             .. Labelled("last run", application.Rollbacks.Take(1).Select(Describe)),
-            .. Labelled("any moment", windows.Take(amount.Windows).Select(window => $"{window}: {window.Source}")),
+            .. Labelled("any moment", moments),
             .. Labelled("backups", backups.Take(amount.Backups).Select(backup => InOneLine(backup, now))),
         ];
         ShowHeading(console, report);

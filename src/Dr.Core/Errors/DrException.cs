@@ -12,5 +12,9 @@ public class DrException(ErrorCode code, string message, string hint, Exception?
 
     public string Hint { get; } = hint;
 
-    public DrException WithHint(string better) => new(Code, Message, better, this);
+    /// <summary>Set by a command that would have changed a cluster, if it has failed before that.</summary>
+    public bool HasChangedNothing { get; set; }
+
+    public DrException WithHint(string better) =>
+        new(Code, Message, better, this) { HasChangedNothing = HasChangedNothing };
 }

@@ -61,7 +61,10 @@ internal sealed record PrintedError(ErrorCode Code, string Message, string Hint,
             output.WriteLine(System.Text.Json.JsonSerializer.Serialize(document, DrJson.Options));
         }
 
-        environment.WriteMessage("error: ", Message);
+        var isUnchanged =
+            Cause is DrException { HasChangedNothing: true }
+            && !Message.Contains("nothing was changed", StringComparison.OrdinalIgnoreCase);
+        environment.WriteMessage("error: ", isUnchanged ? $"{Message}\nThis command has changed nothing." : Message);
         if (Hint.Length > 0)
         {
             var width = environment.TextWidth(environment.IsErrorTerminal);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
 using Dr.Catalogs;
+using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 
 namespace Dr.Restore.Commands;
@@ -55,13 +56,32 @@ internal abstract partial class BrowseCommand : DrCommand
         if (words is [var word] && !NeedsName(invocation) && word.All(char.IsAsciiHexDigitLower))
         {
             var ids = await Points.Of(invocation, CopyHint.ClusterOf(invocation)).ListIdsAsync(cancellationToken);
-            if (ids.Any(id => $"{id}".EndsWith(word, StringComparison.Ordinal)))
+            if (ids.FirstOrDefault(id => $"{id}".EndsWith(word, StringComparison.Ordinal)) is { } match)
             {
+                await RefuseIfNameAsync(invocation, word, match, cancellationToken);
+                invocation.Note($"'{word}' is the point {match}");
                 return (word, null);
             }
         }
 
         return (null, words.ElementAtOrDefault(0));
+    }
+
+    private static async Task RefuseIfNameAsync(
+        Invocation invocation,
+        string word,
+        RecoveryPointId point,
+        CancellationToken cancellationToken
+    )
+    {
+        if ((await NameReader.ParserAsync(invocation, word, null, null, cancellationToken)).IsNameOfData(word))
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                $"'{word}' is the name of a claim or a namespace, and also the end of the point {point}",
+                $"write pvc/{word}, namespace/{word}, or the whole id"
+            );
+        }
     }
 
     // An unset shell variable counts too, because it must not select the newest state.

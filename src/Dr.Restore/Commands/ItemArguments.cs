@@ -150,6 +150,12 @@ internal sealed class ItemArguments
         var literal = new NameParser(SourceModules.SourceNames(invocation.ProgramEnvironment), StoredNames.None);
         var names = new List<TypedName>();
         NameParser? informed = null;
+        if (words.Zip(words.Skip(1)).Any(pair => NameParser.MayBeOneName(pair.First, pair.Second)))
+        {
+            informed = await NameReader.ParserAsync(invocation, "", null, null, cancellationToken);
+            words = [.. informed.JoinTypes(words)];
+        }
+
         foreach (var word in words)
         {
             var name = literal.Parse(word);

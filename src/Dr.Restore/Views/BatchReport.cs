@@ -74,7 +74,7 @@ internal sealed record BatchReport(ClusterName Cluster, IReadOnlyList<BatchResul
                 ],
                 Problems = items.Problems(
                     [.. Applications.SelectMany(result => result.Causes())],
-                    [.. reports.SelectMany(report => report.Findings)]
+                    [.. reports.SelectMany(RestoreText.WithOneWayBack)]
                 ),
                 Next = canResume ? [new("When you have removed the causes", Resume!)] : [],
             }

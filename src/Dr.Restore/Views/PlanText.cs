@@ -57,7 +57,10 @@ internal static class PlanText
     private static string TitleOf(RestorePlan plan, List<PlanLines> parts)
     {
         var cluster = plan.Inventory.Cluster;
-        var time = plan.Origin.At ?? parts.Find(part => part.CapturedAt is not null)?.CapturedAt;
+
+        // The files of a point may be older than its objects.
+        var oldest = plan.Items.Where(item => item.State == ItemState.Reached).Min(item => item.Moment);
+        var time = plan.Origin.At ?? oldest ?? parts.Find(part => part.CapturedAt is not null)?.CapturedAt;
         var moment = time is { } at ? $"{HumanText.Time(at)}{AgeOf(at, plan)}" : $"{plan.Origin}";
         return plan.Inventory.Rollback switch
         {

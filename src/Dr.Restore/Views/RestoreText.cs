@@ -38,11 +38,19 @@ internal static class RestoreText
             new Screen
             {
                 Facts = [.. facts.Where(fact => fact.Value.Length > 0)],
-                Problems = [.. items.Problems(report.Rows, report.Findings), .. Restarts(report)],
+                Problems =
+                [
+                    .. items.Problems(report.Rows, invocation.IsVerbose ? report.Findings : WithOneWayBack(report)),
+                    .. Restarts(report),
+                ],
                 Next = report.Undo is { } command ? [new("To undo this", command)] : [],
             }
         );
     }
+
+    /// <summary>Its findings, without the folder of replaced objects if a command undoes the run.</summary>
+    public static List<Finding> WithOneWayBack(RestoreReport report) =>
+        [.. report.Findings.Where(finding => report.Undo is null || finding.Code != Codes.Objects.OldVersionsKept)];
 
     // For a moment, the point is only where the replay has started.
     private static string OriginOf(RestoreReport report) =>

@@ -104,7 +104,7 @@ internal sealed record NamespaceReport(
 
     private Screen ToScreen(Invocation invocation, bool isContinuous)
     {
-        var stored = Snapshots.Where(snapshot => !snapshot.IsStale).ToList();
+        var stored = Snapshots.Where(snapshot => !snapshot.IsStale && !snapshot.IsUnbound()).ToList();
         var names = invocation.Problems.Names(stored.Select(NameOf).Order(StringComparer.Ordinal));
         var size = HumanText.Size(stored.Sum(snapshot => snapshot.Bytes));
         return new()
@@ -115,6 +115,14 @@ internal sealed record NamespaceReport(
                     ? [("cluster", $"{Cluster}"), ("moment", RestoreMoment.Text(At))]
                     : Array.Empty<(string, string)>(),
                 ("stored", stored.Count == 0 ? "nothing" : $"{names}; {size}"),
+                .. Snapshots
+                    .Where(snapshot => snapshot.IsUnbound())
+                    .Select(snapshot =>
+                        (
+                            "no claim",
+                            $"volumes:{snapshot.Name} is restored only from a point; for that, run `dr-service backup {Cluster}`"
+                        )
+                    ),
                 .. Snapshots
                     .Where(snapshot => invocation.IsVerbose || snapshot.IsStale)
                     .Select(snapshot => (snapshot.Name, Describe(snapshot))),
@@ -144,8 +152,7 @@ internal sealed record NamespaceReport(
         );
     }
 
-    private static string NameOf(VolumeSnapshot snapshot) =>
-        snapshot.IsUnbound() ? snapshot.Name : $"pvc/{snapshot.Name}";
+    private static string NameOf(VolumeSnapshot snapshot) => $"pvc/{snapshot.Name}";
 
     private static string Describe(VolumeSnapshot snapshot) =>
         snapshot.IsStale

@@ -45,6 +45,35 @@ public sealed class NameParser(IReadOnlyList<string> parts, StoredNames stored, 
             : OfObjects(KubectlNames.Normalize(text));
     }
 
+    /// <summary>
+    /// Findings name an object in two words, <c>configmaps shop/ca</c>. Read one by one, the first would select all objects of its type.
+    /// </summary>
+    public IEnumerable<string> JoinTypes(IReadOnlyList<string> words)
+    {
+        for (var index = 0; index < words.Count; index++)
+        {
+            var word = words[index];
+            if (
+                words.ElementAtOrDefault(index + 1) is { } next
+                && MayBeOneName(word, next)
+                && IsType(word)
+                && !IsType(next.Split('/')[0])
+            )
+            {
+                word = $"{word}/{next}";
+                index++;
+            }
+
+            yield return word;
+        }
+    }
+
+    public static bool MayBeOneName(string type, string name) =>
+        !type.AsSpan().ContainsAny("/:=") && name.Count('/') == 1 && !name.Split('/')[0].AsSpan().ContainsAny(":=");
+
+    /// <summary>Whether a stored claim, or its namespace, has this name.</summary>
+    public bool IsNameOfData(string word) => stored.HasNamespace(word) || stored.HasClaimNamed(word);
+
     /// <summary>For a command that reads only volumes. There, a word without a type is a namespace, or with <c>-n</c> a claim.</summary>
     public TypedName ParseData(string text)
     {

@@ -16,5 +16,8 @@ public sealed class StoredNames(IEnumerable<string> claims, IEnumerable<Resource
     /// <summary>Whether the namespace has a stored claim.</summary>
     public bool HasNamespace(string space) => claims.Any(claim => ClaimName.Of(claim).Namespace == space);
 
+    /// <summary>Whether any namespace has a stored claim of this name.</summary>
+    public bool HasClaimNamed(string name) => claims.Any(claim => ClaimName.Of(claim).Name == name);
+
     public bool HasType(string word) => types.Append(ApiTypes.Secrets).Any(type => KubectlNames.Is(type, word));
 }

@@ -32,6 +32,9 @@ public sealed record ObjectsObservation(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool AreKept { get; init; }
 
+    /// <summary>The objects that a rollback has deleted because they were created later; null for a restore.</summary>
+    public IReadOnlyList<string>? Deleted { get; init; }
+
     /// <summary>The first few of the objects that were read and not selected.</summary>
     public IReadOnlyList<string>? NotSelected { get; init; }
 

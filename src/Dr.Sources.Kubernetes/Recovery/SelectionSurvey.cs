@@ -62,6 +62,7 @@ internal sealed class SelectionSurvey(
         };
         (plan, inventory) = await comparison.PlaceAsync(plan, inventory, cancellationToken);
 
+        RefuseStrayType(inventory, selected);
         var selection = Summarize(inventory, selected, obstacle);
         _notices.AddRange(inventory.Resolved?.Findings ?? []);
         _notices.AddRange(selected.Unmatched.Select(Unmatched));
@@ -228,6 +229,25 @@ internal sealed class SelectionSurvey(
         catch (DrException exception) when (exception.Code != ErrorCode.Damaged)
         {
             return false;
+        }
+    }
+
+    // The type was probably meant as a part of the name, and would replace all its objects.
+    private static void RefuseStrayType(ObjectsInventory inventory, SelectedObjects selected)
+    {
+        var type = inventory.Select.FirstOrDefault(entry => entry.StartsWith("kind=", StringComparison.Ordinal));
+        if (
+            inventory is { Kind.ChangesOnlySelection: true, Existing: not ExistingMode.Keep }
+            && type is not null
+            && selected.Unmatched is [var name, ..]
+            && name != type
+        )
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                $"{name} matches no object, and {type} beside it would overwrite all objects of that type. Nothing was changed",
+                "write one object as TYPE/NAMESPACE/NAME; to overwrite the whole type, name it alone"
+            );
         }
     }
 

@@ -72,7 +72,27 @@ internal sealed class RemoveAction(TargetCluster target, ReplacedObjects replace
         );
         await PrepareRolloutsAsync(client, staged, context.Plan.Run, cancellationToken);
         target.ForgetTypes();
-        return StepOutcome.Of($"{HumanText.Count(deleted, "object")} deleted");
+        var gone = await ListGoneAsync(client, changes, cancellationToken);
+        return StepOutcome.With($"{HumanText.Count(deleted, "object")} deleted", new RemovedObjects(gone), []);
+    }
+
+    // An earlier attempt may have deleted some of them.
+    private static async Task<List<string>> ListGoneAsync(
+        ApiClient client,
+        RollbackChanges changes,
+        CancellationToken cancellationToken
+    )
+    {
+        var gone = new List<string>();
+        foreach (var item in changes.Removed)
+        {
+            if (await item.FindAsync(client, cancellationToken) is null)
+            {
+                gone.Add(item.ToName().ToPath());
+            }
+        }
+
+        return [.. gone.Order(StringComparer.Ordinal)];
     }
 
     private static async Task<bool> MayDeleteAsync(

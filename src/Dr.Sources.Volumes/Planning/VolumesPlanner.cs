@@ -123,12 +123,12 @@ internal static class VolumesPlanner
                                 : WriteDecisions.OfRestore(volumes, target.Snapshot, $"{target.Path}.before-{plan.Run}")
                         )
                 )
-                    .About(target.Snapshot, hasReason: !volumes.KeepsExisting(target))
+                    .About(target.Snapshot, hasReason: true)
                     .AsDetail(volumes.IsRebuild)
             )
             .Concat(
                 volumes.Fills.Select(fill =>
-                    FillPlanner.DecisionOf(plan, fill).About(fill.Snapshot, fill.Replaces).AsDetail(volumes.IsRebuild)
+                    FillPlanner.DecisionOf(plan, fill).About(fill.Snapshot, hasReason: true).AsDetail(volumes.IsRebuild)
                 )
             )
             .Concat(volumes.Databases.Select(DecisionOf))

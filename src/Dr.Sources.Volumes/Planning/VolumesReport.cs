@@ -83,6 +83,25 @@ internal static class VolumesReport
             ? $"pvc/{claim}"
             : null;
 
+    private static IEnumerable<(string, string)> Destinations(VolumesRestorePlan volumes)
+    {
+        var targets = volumes.Targets.ToLookup(target => target.Moves);
+        if (targets[true].Any())
+        {
+            var moves = targets[true].Select(target => $"{target.Node} to {target.Host}").Order(StringComparer.Ordinal);
+            yield return (
+                "",
+                $"they move from {string.Join(", ", moves.Distinct())}; files in their way are kept beside them"
+            );
+        }
+
+        if (targets[false].Any())
+        {
+            var names = HumanText.Some(targets[false].Select(target => target.Snapshot.Name));
+            yield return ("", $"{names}: a directory that holds data is left as it is");
+        }
+    }
+
     private static IEnumerable<string> Checked(VolumesObservation volumes)
     {
         if (volumes.Files > 0)

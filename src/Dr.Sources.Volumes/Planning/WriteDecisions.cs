@@ -15,9 +15,10 @@ internal static class WriteDecisions
 
     /// <param name="keptIn">Where its old files stay unless they are stored.</param>
     public static string OfRestore(VolumesRestorePlan volumes, VolumeSnapshot snapshot, string keptIn) =>
-        volumes.Writes.GetValueOrDefault(snapshot.Name) is not { } write ? $"its present files are kept in {keptIn}"
-        : write.IsInPlace ? "its present files are stored first, and only what differs is written"
-        : "its present files are stored first";
+        volumes.Writes.GetValueOrDefault(snapshot.Name) is not { } write
+            ? $"its present files are REPLACED, and kept in {keptIn}"
+        : write.IsInPlace ? "its present files are stored first, and only what differs is REPLACED"
+        : "its present files are stored first, and then REPLACED";
 
     public static string OfRollback(VolumesRestorePlan volumes, VolumeSnapshot snapshot)
     {

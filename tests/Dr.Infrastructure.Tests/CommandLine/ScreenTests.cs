@@ -55,7 +55,7 @@ public sealed class ScreenTests
         var problem = Assert.Single(new ProblemList(isComplete: false).Of(findings));
 
         Assert.StartsWith(
-            "volumes.not-captured app1/data, app2/data, app3/data and 57 more: ",
+            "volumes.not-captured app1/data, app10/data, app11/data and 57 more: ",
             problem.Text,
             StringComparison.Ordinal
         );

@@ -47,6 +47,14 @@ public sealed class NameParserTests
     public void For_a_database_a_namespace_comes_before_a_part_or_a_type(string text, string? expected) =>
         Assert.Equal(expected, new NameParser(s_parts, s_stored).ParseData(text).Volume);
 
+    [Theory]
+    [InlineData("prometheuses shop/main pvc/data", "prometheuses/shop/main pvc/data")]
+    [InlineData("prometheuses pvc/data", "prometheuses pvc/data")]
+    [InlineData("prometheuses pvc/shop/data", "prometheuses pvc/shop/data")]
+    [InlineData("etcd shop/main", "etcd shop/main")]
+    public void A_type_and_the_name_after_it_are_one_object(string words, string expected) =>
+        Assert.Equal(expected, string.Join(' ', new NameParser(s_parts, s_stored).JoinTypes(words.Split(' '))));
+
     [Fact]
     public void A_stored_kind_named_release_is_not_a_Helm_release()
     {

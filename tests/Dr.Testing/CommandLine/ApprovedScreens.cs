@@ -57,7 +57,8 @@ public sealed partial class ApprovedScreens(string group)
 
     public void AssertApproved() => Assert.True(_faults.Count == 0, string.Join("\n\n", _faults));
 
-    private static string WordsOf(string screen) => Variable().Replace(Blanks().Replace(screen, " "), "#");
+    private static string WordsOf(string screen) =>
+        Variable().Replace(Blanks().Replace(screen, " "), "#").Replace("# #", "#", StringComparison.Ordinal);
 
     [GeneratedRegex(@"^\s*(`[^`]*`\S*|dr-(restore|service) .*)$")]
     private static partial Regex Command();

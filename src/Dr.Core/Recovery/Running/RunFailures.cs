@@ -25,7 +25,8 @@ internal sealed class RunFailures(RestorePlan plan)
     /// <param name="isReset">The run has changed nothing, and has released its hosts.</param>
     public Exception ToError(RunState state, bool isReset = false)
     {
-        var errors = _all.Select(failure => failure.Error).ToList();
+        var steps = plan.Steps.ToList();
+        var errors = _all.OrderBy(failure => steps.IndexOf(failure.Step)).Select(failure => failure.Error).ToList();
         if (errors is [RunPausedException pause])
         {
             return pause;

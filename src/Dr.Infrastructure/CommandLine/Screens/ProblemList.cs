@@ -45,7 +45,7 @@ public sealed class ProblemList(bool isComplete)
 
     private List<Problem> Merge(List<Finding> findings)
     {
-        var causes = findings.GroupBy(CauseOf).ToList();
+        var causes = findings.OrderBy(finding => finding.Subject, StringComparer.Ordinal).GroupBy(CauseOf).ToList();
         var shown = CountShown(causes.Count);
         var entries = causes.Take(shown).Select(cause => EntryOf([.. cause])).ToList();
         if (causes.Skip(shown).SelectMany(cause => cause).ToList() is [var next, ..] rest)
