@@ -85,7 +85,7 @@ internal sealed class BasePoints(CatalogListing listing, RestoreMoment moment)
             .ToList();
         return new DrException(
             ErrorCode.NoSuchPoint,
-            $"cannot restore {part ?? "the cluster"} to {(moment is { Time: null, Offset: { } revision } ? $"revision {revision}" : moment)}: that moment is not covered"
+            $"cannot restore {(part is null ? "" : $"{part} ")}to {(moment is { Time: null, Offset: { } revision } ? $"revision {revision}" : moment)}: that moment is not covered"
                 + (before?.Gap is { } gap ? $", because {gap}" : ""),
             nearest.Count == 0
                 ? "restore a point without --at; changes are stored only while `dr-service run` runs with clusters[].continuous in dr.yaml"

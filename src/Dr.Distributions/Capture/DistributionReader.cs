@@ -163,7 +163,7 @@ public sealed class DistributionReader(Distribution distribution, Func<string, I
         }
 
         var message = $"its own settings and node password are not captured: {first!.Message}";
-        var hint = $"{first.Hint}; Dr logs in as distribution.ssh in dr.yaml says";
+        var hint = $"{first.Hint}; distribution.ssh in dr.yaml sets the login";
         return (node.Name, null, new Finding(Severity.Notice, Codes.Distribution.NodeUnread, node.Name, message, hint));
     }
 

@@ -49,6 +49,23 @@ internal sealed class ItemPlanner(Invocation invocation, ClusterOptions cluster)
         CancellationToken cancellationToken
     )
     {
+        try
+        {
+            return await ComputeAsync(composition, request, cancellationToken);
+        }
+        catch (DrException exception)
+        {
+            exception.HasChangedNothing = true;
+            throw;
+        }
+    }
+
+    private async Task<(RestorePlan Plan, RestoreSource.FromPoint Source)> ComputeAsync(
+        RestoreComposition composition,
+        TargetedRequest request,
+        CancellationToken cancellationToken
+    )
+    {
         // A request that cannot work is refused before the store is searched.
         request.ToInventory(cluster.Name, invocation.Modules());
         var points = Points.ForReplay(invocation, $"{cluster.Name}", composition.ClusterUid);

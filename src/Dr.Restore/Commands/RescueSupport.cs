@@ -2,6 +2,7 @@ using Dr.Application.Configuration;
 using Dr.Application.Tools;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
+using Dr.Restore.Views;
 using Dr.Stores;
 
 namespace Dr.Restore.Commands;
@@ -31,9 +32,16 @@ internal static class RescueSupport
                 throw failure.WithHint($"{failure.Hint}; {hint}");
             }
 
-            throw;
+            throw WithResumeOptions(failure, invocation);
+        }
+        catch (DrException failure) when (ResumeHints.Complete(failure.Hint, invocation) != failure.Hint)
+        {
+            throw WithResumeOptions(failure, invocation);
         }
     }
+
+    private static DrException WithResumeOptions(DrException failure, Invocation invocation) =>
+        failure.WithHint(ResumeHints.Complete(failure.Hint, invocation));
 
     private static async Task<string?> FindHintAsync(
         Invocation invocation,

@@ -23,10 +23,20 @@ internal sealed class ItemsText(IReadOnlyList<ISourceModule> modules, ProblemLis
         var times = items
             .Where(item => item is { State: ItemState.Reached, IsKept: false, IsDryRun: false })
             .GroupBy(item => (item.Part, item.Moment is null))
-            .GroupBy(AsOf, part => part.AsEnumerable());
-        return times.Select(
-            (time, index) => (index == 0 ? label : "", $"{Names(time.SelectMany(part => part))}{time.Key}")
-        );
+            .GroupBy(AsOf, part => part.AsEnumerable())
+            .ToList();
+        var lines = times.Where(time => time.Key.Length > 0).Select(Describe).ToList();
+
+        // Those without a time need no line of their own.
+        if (times.FirstOrDefault(time => time.Key.Length == 0) is { } undated)
+        {
+            lines = [string.Join("; ", lines.Take(1).Prepend(Describe(undated))), .. lines.Skip(1)];
+        }
+
+        return lines.Select((line, index) => (index == 0 ? label : "", line));
+
+        string Describe(IGrouping<string, IEnumerable<RestoreItem>> time) =>
+            $"{Names(time.SelectMany(part => part))}{time.Key}";
     }
 
     /// <summary>One entry for each cause. An item that a finding explains is a part of that finding's entry.</summary>

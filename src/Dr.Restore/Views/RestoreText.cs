@@ -34,15 +34,14 @@ internal static class RestoreText
             ("took", Took(report)),
             ("report", file),
         ];
+        var problems = items
+            .Problems(report.Rows, invocation.IsVerbose ? report.Findings : WithOneWayBack(report))
+            .Select(problem => problem with { Hint = ResumeHints.Complete(problem.Hint, invocation) });
         console.Show(
             new Screen
             {
                 Facts = [.. facts.Where(fact => fact.Value.Length > 0)],
-                Problems =
-                [
-                    .. items.Problems(report.Rows, invocation.IsVerbose ? report.Findings : WithOneWayBack(report)),
-                    .. Restarts(report),
-                ],
+                Problems = [.. problems, .. Restarts(report)],
                 Next = report.Undo is { } command ? [new("To undo this", command)] : [],
             }
         );

@@ -161,7 +161,7 @@ internal sealed class OldMembers(EtcdInventory etcd, EtcdSourceFacts source, Tim
             Codes.Etcd.OldMemberAnswers,
             EtcdPlanner.Text(endpoint),
             $"an old member still answers at {EtcdPlanner.Text(endpoint)} ({what})",
-            "stop etcd there and keep its data; if the machine is unrelated, exclude it with etcd.oldEndpoints in the inventory"
+            "if the old cluster is to be replaced, stop that member and keep its data; if the machine is unrelated, exclude it with etcd.oldEndpoints in the inventory"
         );
 }
 

@@ -20,7 +20,7 @@ public sealed class StageAction(HostSet hosts, RestoreSource source) : IStepActi
 {
     public string Name => EtcdSteps.Stage;
 
-    public string Phase => Phases.Prepare;
+    public string Phase => Phases.Restore;
 
     public bool IsPreparation => true;
 

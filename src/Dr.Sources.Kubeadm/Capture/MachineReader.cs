@@ -98,7 +98,7 @@ internal sealed class MachineReader(Func<string, IHost> login)
                 Codes.Kubeadm.NodeUnread,
                 node.Name,
                 $"its own settings and files are not captured: {failure!.Message}",
-                $"{failure.Hint}; Dr logs in as kubeadm.ssh in dr.yaml says"
+                $"{failure.Hint}; kubeadm.ssh in dr.yaml sets the login"
             )
         );
     }

@@ -76,9 +76,7 @@ internal sealed partial class ReconfigureAction(KubeadmSession session) : IStepA
                 Codes.Kubeadm.NewAddresses,
                 "dr.yaml",
                 $"the cluster has control planes at new addresses: {string.Join(", ", added)}",
-                "run `dr-service init --kit FILE --kubeconfig FILE`, with --service for the packaged service; or update etcd.endpoints and kubeadm.controlPlanes in dr.yaml"
-                    + (session.Configuration.ChangesEndpoint ? ", and the server in the kubeconfig for objects" : "")
-                    + ", and run `dr-service check`"
+                "to protect it again, run `dr-service init --kit FILE --kubeconfig FILE`, with --service for the packaged service"
             );
         }
     }

@@ -113,7 +113,7 @@ internal sealed class SecretWriter(ApiClient client, ObjectsInventory inventory,
         {
             var hint = inventory.Hint(
                 "set objects.existing: replace in the inventory to replace its data",
-                $"to replace it, name it and add --overwrite; `dr-restore rollback namespace/{name.Namespace}` with --at or --from sets it back together with the data"
+                $"restore {name.ToPath()} with --overwrite; or set it back with the data, by `dr-restore rollback namespace/{name.Namespace}` with --at or --from"
             );
             return Skipped(name, "exists with other content, and was left unchanged", hint, use.IsSelected);
         }

@@ -245,7 +245,7 @@ internal sealed class SelectionSurvey(
         {
             throw new DrException(
                 ErrorCode.Usage,
-                $"{name} matches no object, and {type} beside it would overwrite all objects of that type. Nothing was changed",
+                $"{name} matches no object, and {type} beside it would overwrite all objects of that type",
                 "write one object as TYPE/NAMESPACE/NAME; to overwrite the whole type, name it alone"
             );
         }

@@ -16,7 +16,10 @@ internal static class LogDecisions
         var notices = databases
             .Where(database => database.Log!.Replay is not null)
             .Select(database => OlderFiles(plan, database, source));
-        return plan.With([.. databases.Select(database => DecisionOf(plan, database))], []) with
+        return plan.With(
+            [.. databases.Select(database => DecisionOf(plan, database).AsDetail(plan.RequiredVolumes.IsRebuild))],
+            []
+        ) with
         {
             Notices = [.. plan.Notices, .. notices.OfType<Finding>()],
         };
@@ -77,7 +80,7 @@ internal static class LogDecisions
             Severity.Notice,
             Codes.Volumes.OlderFiles,
             database.Name,
-            $"the database is as of {RestoreMoment.Text(database.Log!.Reached)}, but the files on {string.Join(", ", older.Select(snapshot => snapshot.Name))} are as of {RestoreMoment.Text(older.Min(snapshot => snapshot.CapturedAt))}, so it may refer to files that are missing",
+            $"is as of {RestoreMoment.Text(database.Log!.Reached)}, and may refer to files that {string.Join(", ", older.Select(snapshot => snapshot.Name))} did not have at {RestoreMoment.Text(older.Min(snapshot => snapshot.CapturedAt))}",
             hint + alone
         );
     }

@@ -73,6 +73,7 @@ internal static class VolumesReport
                     HumanText.Count(snapshots.Count, "volume"),
                     $"{size} of {applications}; the oldest files are of {oldest}"
                 ),
+                .. Destinations(volumes),
             ],
         };
     }

@@ -80,7 +80,7 @@ public sealed class FailureScreenTests : IAsyncDisposable
 
         var screen = await FailAsync("rollback-killed", 11, Rollback);
 
-        await _site.User.RunAsync($"{screen.Split('`')[1]} {Kit}");
+        await _site.User.RunAsync(screen.Split('`')[1]);
         await _site.Blog.AssertWholeAsync();
     }
 

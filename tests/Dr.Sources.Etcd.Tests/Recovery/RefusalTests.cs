@@ -135,7 +135,7 @@ public sealed class RefusalTests(EtcdSourceFixture source)
         var error = await Assert.ThrowsAsync<DrException>(() => fixture.RunAsync(File35, Cancellation));
 
         Assert.Contains(cluster.Endpoints[0], error.Message, StringComparison.Ordinal);
-        Assert.Contains("stop etcd there", error.Hint, StringComparison.Ordinal);
+        Assert.Contains("stop that member", error.Hint, StringComparison.Ordinal);
         Assert.True(await cluster.AnswersAsync(0, Cancellation));
     }
 
