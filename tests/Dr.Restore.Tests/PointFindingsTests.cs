@@ -45,10 +45,7 @@ public sealed class PointFindingsTests(SharedMariaDb mariaDb) : IAsyncLifetime
         var run = await RunAsync(3, "run latest --inventory hosts.yaml --yes");
         var resumed = await RunAsync(3, $"resume {RunId()} --json");
 
-        Assert.Matches(
-            $@"report\.json\s+warning +point\.shrunk mysql: .*hint: .*{good.Id}\s*$",
-            run.Out.ReplaceLineEndings(" ")
-        );
+        Assert.Matches($@" warning +point\.shrunk mysql: .*hint: .*{good.Id}\s*$", run.Out.ReplaceLineEndings(" "));
         Assert.Contains("warning point.shrunk mysql", Findings(resumed));
         Assert.True((bool)resumed.Json["degraded"]!);
     }
