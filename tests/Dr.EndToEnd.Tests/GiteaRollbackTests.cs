@@ -137,7 +137,7 @@ public sealed class GiteaRollbackTests : IAsyncDisposable
     {
         // As a provisioner does with the disk of a deleted claim.
         await _site.LabAsync("ssh", "1", "rm -r /srv/gitea/attachments");
-        await RunAsync(0, $"{rollback.Output.Trim().Split('\n')[^1]} --yes");
+        await RunAsync(0, $"{rollback.Output.Trim().Split('\n')[^1].Trim()} --yes");
         await AssertStateAsync(bad, Old, New);
     }
 

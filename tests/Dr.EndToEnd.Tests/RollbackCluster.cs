@@ -51,7 +51,7 @@ public abstract class RollbackCluster : ShopCluster
             """;
 
     private protected static string UndoOf(ProgramResult rollback) =>
-        $"{rollback.Output.TrimEnd().Split('\n')[^1]["dr-restore ".Length..]} --yes";
+        $"{rollback.Output.TrimEnd().Split('\n')[^1].Trim()["dr-restore ".Length..]} --yes";
 
     private protected Task ApplyAsync(params string[] objects) =>
         Server.ApplyAsync($"{{apiVersion: v1, kind: List, items: [{string.Join(",\n", objects)}]}}", Cancellation);

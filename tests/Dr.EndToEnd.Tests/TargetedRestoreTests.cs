@@ -95,7 +95,7 @@ public sealed class TargetedRestoreTests : ShopCluster
         );
         var pasted = await RunAsync($"restore configmaps shop/settings {before} --overwrite --dry-run --json");
         Assert.Equal(
-            "ConfigMap/shop/settings",
+            "configmaps/shop/settings",
             $"{Assert.Single(pasted.AssertExitCode(0).Json["inventory"]!["objects"]!["select"]!.AsArray())}"
         );
         await KubectlAsync("label namespace shop team=new");
