@@ -3,7 +3,7 @@ using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Planning;
 
-/// <summary>What a restore means for one <see cref="DatabaseTrait"/>. docs/reference/database-ties.md has the list. Pure.</summary>
+/// <summary>What a restore means for one <see cref="DatabaseTrait"/>. The pages in docs/databases list them. Pure.</summary>
 /// <param name="Severity">A warning also gets a row.</param>
 /// <param name="Consequence">Continues a sentence that begins with the title.</param>
 internal sealed record TraitEffect(string Title, Severity Severity, string Consequence, string Hint)

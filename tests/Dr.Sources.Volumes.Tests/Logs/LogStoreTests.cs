@@ -188,7 +188,7 @@ public sealed class LogStoreTests(SharedApiServer servers) : LogSite(servers)
         var snapshot = (await Applications.SnapshotsAsync(Fixture))[0]!;
         var files = $"{snapshot["snapshot"]}:{snapshot["snapshotPath"]}";
         var end = snapshot["databases"]![0]!["member"]!["logEnd"];
-        var script = (await File.ReadAllTextAsync($"{Lab.Root}/docs/reference/postgresql.md", Cancellation))
+        var script = (await File.ReadAllTextAsync($"{Lab.Root}/docs/databases/postgresql.md", Cancellation))
             .Split("```sh")[^1]
             .Split("```")[0];
 

@@ -17,7 +17,7 @@ internal sealed partial class RedisCheck(RedisEngine engine) : IEngineCheck
     private static readonly ProblemPatterns s_problems = new(ProblemPatterns.Never(), Extensions(), Settings())
     {
         Hint =
-            "run a backup while its server runs, with its modules in its image; see docs/reference/redis-and-mongodb.md",
+            "run a backup while its server runs, with its modules in its image; see docs/databases/redis-and-valkey.md",
     };
 
     public string ServerNameOf(string file) => $"{file.Split('-')[0]}-server";
