@@ -29,6 +29,8 @@ internal static class TableDeletions
             return null;
         }
 
+        // Rows are deleted all the time. The mistake must be far larger than each other deletion, only small ones may follow it,
+        // and it must have removed at least as many rows as were changed afterwards.
         var others = candidates.FindAll(candidate => candidate != largest);
         var standsOut = others.TrueForAll(other =>
             largest.Size >= Factor * other.Size && (other.First.Time < largest.First.Time || other.Size < Factor)

@@ -1,6 +1,7 @@
 namespace Dr.Node.Linux;
 
 /// <summary>Lets production go first. A node that refuses a change keeps its default.</summary>
+/// <remarks>The nice value applies only within a control group, and the I/O priority needs a scheduler such as BFQ.</remarks>
 internal static class Priority
 {
     private const int Nice = 10;
