@@ -3,7 +3,7 @@ using MySqlConnector;
 
 namespace Dr.Sources.MySql.Client;
 
-/// <summary>Loads rows from a Dr dump: in bulk through a prepared statement, and the remainder as SQL text (docs/decisions/0020).</summary>
+/// <summary>Loads rows from a Dr dump: in bulk through a prepared statement, and the remainder as SQL text (docs/decisions/0007).</summary>
 /// <param name="connection">Must not be used concurrently.</param>
 internal sealed class InsertWire(MySqlConnection connection)
 {

@@ -10,7 +10,7 @@ namespace Dr.Sources.MySql.Client;
 /// <summary>Sends a command as raw bytes and reads the server's short response. Used to load gigabytes of rows.</summary>
 /// <remarks>
 /// MySqlConnector accepts only strings, scans them for parameters and encodes them as UTF-8 again: three CPU seconds per gigabyte, and
-/// megabytes of garbage per statement (docs/decisions/0008). The library handles the connection, login and TLS, and leaves the stream
+/// megabytes of garbage per statement (docs/decisions/0007). The library handles the connection, login and TLS, and leaves the stream
 /// idle between its commands. This needs private members of the library:
 /// if <see cref="IsAvailable"/> is false, callers must use its public API instead.
 /// </remarks>
