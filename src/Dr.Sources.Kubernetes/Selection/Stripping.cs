@@ -5,7 +5,7 @@ namespace Dr.Sources.Kubernetes.Selection;
 
 /// <summary>
 /// Everything that an export removes from the output of <c>kubectl get -o yaml</c>.
-/// <c>docs/reference/objects.md</c> has the same list.
+/// <c>docs/reference/object-rules.md</c> has the same list.
 /// </summary>
 public static class Stripping
 {

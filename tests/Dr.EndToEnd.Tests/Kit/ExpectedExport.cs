@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>What <c>docs/reference/objects.md</c> says that an export removes from the test dataset. Uses no code of the product.</summary>
+/// <summary>What an export removes from the test dataset, by <c>docs/reference/object-rules.md</c>. Uses no product code.</summary>
 internal static class ExpectedExport
 {
     // A path is separated by spaces, because annotation names contain dots and slashes.

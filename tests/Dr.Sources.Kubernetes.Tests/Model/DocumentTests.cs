@@ -59,7 +59,7 @@ public sealed partial class DocumentTests
     }
 
     private static string PageOf([CallerFilePath] string file = "") =>
-        Path.Combine(Path.GetDirectoryName(file)!, "..", "..", "..", "docs", "reference", "objects.md");
+        Path.Combine(Path.GetDirectoryName(file)!, "..", "..", "..", "docs", "reference", "object-rules.md");
 
     [GeneratedRegex(@"^\| `([a-z-]+)` \| (.+) \|$", RegexOptions.Multiline)]
     private static partial Regex Row();
