@@ -5,7 +5,7 @@
 #        ./test.sh --slow [PROJECT...]   the slow tier only
 #        ./test.sh --shard NAME          one part of the slow tier (tests/shards.txt)
 #        ./test.sh --shards              the names of the shards
-#        ./test.sh --journey             the README's commands on one kubeadm lab, from the release package
+#        ./test.sh --journey             the README and the tutorial on one kubeadm lab, from the release package
 #          --until STAGE                 stops after that stage; an unknown name lists them
 #          --keep                        leaves the lab running, also after a failure
 #        Arguments after -- go to xUnit: ./test.sh Dr.Core.Tests -- -method '*RetryPolicyTests.Attempts_are_bounded'

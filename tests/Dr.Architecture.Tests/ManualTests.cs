@@ -6,6 +6,8 @@ namespace Dr.Architecture.Tests;
 /// <summary>Keeps the manual short and navigable. <see cref="DocumentTests"/> follows its links.</summary>
 public sealed partial class ManualTests
 {
+    private const int MaxWordsOfIntroduction = 6_000;
+    private const int MaxWordsOfReference = 30_000;
     private const int MaxGuideWords = 1_200;
     private const int MaxWordsOfAllGuides = 18_000;
     private const int MaxRunbookWords = 700;
@@ -13,7 +15,41 @@ public sealed partial class ManualTests
     // why: one is a list for look-up, and the other has every command that Dr would have run
     private static readonly string[] s_longRunbooks = ["runbooks/alerts.md", "runbooks/dr-restore-broken.md"];
 
+    private static readonly string[] s_introduction =
+    [
+        "README.md",
+        "docs/getting-started.md",
+        "docs/guides/concepts.md",
+        "docs/guides/on-the-nodes.md",
+    ];
+
+    // These grow with the product.
+    private static readonly string[] s_lists =
+    [
+        "commands",
+        "configuration",
+        "inventory",
+        "findings",
+        "metrics",
+        "logs",
+    ];
+
     private static IEnumerable<string> Guides => Pages("docs/guides").Append("docs/getting-started.md");
+
+    private static IEnumerable<string> Pointers =>
+        Pages("docs").Where(page => Read(page).Contains("This page has moved.", StringComparison.Ordinal));
+
+    [Fact]
+    public void The_introduction_stays_within_its_word_limit() =>
+        Assert.InRange(s_introduction.Sum(Words), MaxGuideWords, MaxWordsOfIntroduction);
+
+    [Fact]
+    public void The_reference_stays_within_its_word_limit() =>
+        Assert.InRange(
+            Pages("docs/reference").Where(page => !s_lists.Contains(Path.GetFileNameWithoutExtension(page))).Sum(Words),
+            MaxGuideWords,
+            MaxWordsOfReference
+        );
 
     [Fact]
     public void No_guide_exceeds_its_word_limit() => Assert.Empty(LongerThan(MaxGuideWords, Guides));
@@ -29,8 +65,9 @@ public sealed partial class ManualTests
     [Fact]
     public void Every_page_is_linked_from_an_index()
     {
-        var linked = Targets("docs/README.md").Concat(Targets("docs/design/README.md")).Append("docs/README.md");
-        var pages = Pages("docs").Except(Pages("docs/operations")).Except(Pages("docs/decisions"));
+        string[] indexes = ["docs/README.md", "docs/guides/other-clusters.md", "docs/design/README.md"];
+        var linked = indexes.SelectMany(Targets).Append("docs/README.md");
+        var pages = Pages("docs").Except(Pointers).Except(Pages("docs/decisions"));
 
         Assert.Empty(pages.Except(linked));
     }
@@ -49,13 +86,12 @@ public sealed partial class ManualTests
         Assert.Empty(Release.Interface("pages").Where(page => !File.Exists(Path.Combine(Solution.Root, page))));
 
     [Fact]
-    public void The_former_operations_folder_has_only_pointers_that_a_release_needs()
+    public void A_page_that_has_moved_leaves_a_short_pointer_only_if_a_release_needs_it()
     {
-        var pointers = Pages("docs/operations");
-
-        Assert.Empty(pointers.Except(Release.Interface("pages")));
-        Assert.Empty(LongerThan(30, pointers));
-        Assert.All(pointers, pointer => Assert.NotEmpty(Targets(pointer)));
+        Assert.Empty(Pages("docs/operations").Except(Pointers));
+        Assert.Empty(Pointers.Except(Release.Interface("pages")));
+        Assert.Empty(LongerThan(30, Pointers));
+        Assert.All(Pointers, pointer => Assert.NotEmpty(Targets(pointer)));
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Dr.EndToEnd.Tests.Kit;
 using Dr.EndToEnd.Tests.Kit.Runbooks;
 using Dr.Testing;
@@ -42,6 +43,7 @@ public sealed class GuideServiceTests : IAsyncDisposable
         await FollowChangesAsync();
         await MonitorAsync();
         await BrowseAsync();
+        await RollBackAsync();
         await RestoreNamespaceAsync();
         await RestoreDatabaseAsync();
         await RestoreVolumesAsync();
@@ -117,13 +119,39 @@ public sealed class GuideServiceTests : IAsyncDisposable
             revision
         );
 
+        Reader.Examples["orders"] = "pgbench_tellers";
+
         await Reader.Open("browse").RunRestAsync();
 
-        Assert.Equal("logo", await Reader.RunAsync("cat logo.png"));
+        Assert.Equal("logo\nlogo", await Reader.RunAsync("cat logo.png uploads/logo.png"));
+        await Reader.RunAsync(
+            "grep '^COPY public.pgbench_tellers' pgbench_tellers.sql && grep 'kind: Deployment' web.yaml"
+        );
         Assert.Equal(
             await Reader.RunAsync(Hosts),
             await Reader.RunAsync(Hosts.Replace("cattle", "scratch", StringComparison.Ordinal))
         );
+    }
+
+    private async Task RollBackAsync()
+    {
+        const string State = "psql -XAtc 'SHOW max_connections' -c 'SELECT count(*) FROM pgbench_tellers' | xargs";
+        var guide = Reader.Open("roll-back");
+        var before = await _release.InPodAsync(State);
+        var backup = await Reader.Open("back-up-application").RunNextAsync("--namespace shop");
+        Reader.Examples["2026-12-24T14:30:05.120Z"] = Regex.Match(backup, @"--at (\S+)").Groups[1].Value;
+        await _release.AssertUpgradesAsync(60);
+        await _release.InPodAsync("psql -c 'DELETE FROM pgbench_tellers'");
+        await MomentAsync();
+
+        await guide.RunNextAsync("dr-restore history");
+        await guide.RunNextAsync("--dry-run");
+        var report = await guide.RunNextAsync("--at");
+        Assert.Equal(before, await _release.InPodAsync(State));
+
+        Reader.Examples["run-20261224T144210Z-926598"] = Regex.Match(report, @"--from (run-\S+)").Groups[1].Value;
+        await guide.RunRestAsync();
+        Assert.Equal("60 0", await _release.InPodAsync(State));
     }
 
     private async Task RestoreNamespaceAsync()
@@ -133,12 +161,8 @@ public sealed class GuideServiceTests : IAsyncDisposable
         await guide.RunUntilAsync("--patch");
         await _release.AssertUpgradesAsync(50);
 
-        // The backup's account may only read.
-        await Reader.RunAsync($"mariadb -e \"GRANT ALL ON *.* TO dr@'{Own}'\"");
-        var (hosts, moment) = (await Reader.RunAsync(Hosts), await MomentAsync());
-        (Reader.Examples["\"10 minutes ago\""], Reader.Examples["--at 14:32"]) = (moment, $"--at {moment}");
+        Reader.Examples["\"10 minutes ago\""] = await MomentAsync();
         await _site.KubectlAsync("-n", "shop", "set", "image", "deployment/web", "*=wrong");
-        await Reader.RunAsync("mariadb cattle -e 'SET foreign_key_checks = 0; DELETE FROM host'");
         await MomentAsync();
         await guide.RunRestAsync();
 
@@ -147,7 +171,6 @@ public sealed class GuideServiceTests : IAsyncDisposable
             await _site.KubectlAsync("-n", "shop", "get", "deployment", "-o", "wide"),
             StringComparison.Ordinal
         );
-        Assert.Equal(hosts, await Reader.RunAsync(Hosts));
         await _release.AssertHasRowsAsync("shop-clone");
         await _site.KubectlAsync("delete", "namespace", "shop-clone");
     }
@@ -155,6 +178,8 @@ public sealed class GuideServiceTests : IAsyncDisposable
     private async Task RestoreDatabaseAsync()
     {
         var guide = Reader.Open("restore-mysql");
+        // The backup's account may only read.
+        await Reader.RunAsync($"mariadb -e \"GRANT ALL ON *.* TO dr@'{Own}'\"");
         var hosts = await Reader.RunAsync(Hosts);
         await Reader.RunAsync(
             "mariadb-dump --databases cattle >cattle.sql; as-dr-service dr-service backup; as-dr-service dr-service prove"

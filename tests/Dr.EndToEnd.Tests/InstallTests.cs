@@ -31,6 +31,7 @@ public sealed class InstallTests(SharedLab labs)
         }
 
         await machine.Reader.Open("install").RunRestAsync();
+        await machine.Reader.Open("install-by-hand").RunRestAsync();
         await second.RunRestAsync();
         await machine.Reader.Open("upgrade").RunRestAsync();
 

@@ -41,7 +41,7 @@ internal sealed record ConfigurationText(
                 objects:
                   kubeconfig: {Kubeconfig}
 
-                # The files on PersistentVolumes, copied by restic over SSH: docs/guides/back-up-volumes.md
+                # The files on PersistentVolumes, copied by restic over SSH: docs/guides/back-up-application.md
                 volumes:
                   types: all
                   readerKubeconfig: {ReaderKubeconfig}    # for claims that no pod mounts; null starts no pod

@@ -64,7 +64,7 @@ internal sealed class DisasterStages(JourneySite site)
         site.User.Examples["10.0.1.21"] = KubeadmSite.Addresses(Worker);
         site.User.Examples["latest-proven"] = "latest-proven --store offsite";
 
-        await site.Readme.RunNextAsync("dr-restore inventory");
+        await site.Tutorial.RunNextAsync("dr-restore inventory");
         await site.User.RunAsync(@"sed -i 's/refill: \[\]/refill: [replicated]/' inventory.yaml");
         site.Screens.Compare(
             "rebuild-plan",
@@ -72,7 +72,7 @@ internal sealed class DisasterStages(JourneySite site)
                 "dr-restore plan latest-proven --store offsite --inventory inventory.yaml --at now"
             )
         );
-        site.Screens.Compare("rebuild", await site.Readme.RunNextAsync("dr-restore run"));
+        site.Screens.Compare("rebuild", await site.Tutorial.RunNextAsync("dr-restore run"));
 
         await site.AssertHasIssuesAsync(_issues, _copied);
         Assert.Equal(_shop, await site.Shop.ReadStateAsync());
@@ -87,11 +87,11 @@ internal sealed class DisasterStages(JourneySite site)
         var before = await site.User.RunAsync("dr-restore show latest --id --store offsite");
         await site.User.RunAsync("mkdir /mnt/recovery-points");
 
-        await site.Readme.RunNextAsync("init --kit", exitCode: 3);
+        await site.Tutorial.RunNextAsync("init --kit", exitCode: 3);
         // The kit has the schedule in which the journey has postponed the proofs.
         await site.User.RunAsync("sed -i 's/{proof: [^,]*, /{/' /etc/dr/dr.yaml");
         await site.User.RunAsync("as-dr-service dr-service copy production --from offsite");
-        await site.User.Open("README").SkipUntil("init --kit").RunRestAsync();
+        await site.User.Open("getting-started").SkipUntil("init --kit").RunRestAsync();
 
         var proven = await site.AwaitProvenAsync(earlier: before);
         await site.AwaitCoveredAsync();
@@ -116,7 +116,7 @@ internal sealed class DisasterStages(JourneySite site)
 
     private Task<string> LoadImageAsync(string name, int machine) => Cluster.LabAsync("load-image", name, $"{machine}");
 
-    /// <summary>As the README says, the outage is the only finding.</summary>
+    /// <summary>As the tutorial says, the outage is the only finding.</summary>
     private Task<string> AssertOnlyGapIsReportedAsync() =>
         Cluster.EventuallyAsync(
             "ssh",

@@ -7,8 +7,8 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests.Journey;
 
 /// <summary>
-/// What the stages share: a cluster that encrypts its Secrets, Gitea as the README's <c>shop</c>, MariaDB as <c>blog</c>, and the machine
-/// on which a user types the README's commands.
+/// What the stages share: a cluster that encrypts its Secrets, Gitea as the tutorial's <c>shop</c>, MariaDB as <c>blog</c>, and the machine
+/// on which a user types the tutorial's commands.
 /// </summary>
 internal sealed class JourneySite : IAsyncDisposable
 {
@@ -34,7 +34,7 @@ internal sealed class JourneySite : IAsyncDisposable
         Shop = new LabGitea(Cluster, "shop");
         Blog = new LabBlog(Cluster);
         Machine = new PackagedMachine(Cluster, 7);
-        Readme = User.Open("README").SkipUntil("apt install");
+        Tutorial = User.Open("getting-started");
     }
 
     public KubeadmSite Cluster { get; }
@@ -51,7 +51,7 @@ internal sealed class JourneySite : IAsyncDisposable
     public GuideReader User => Machine.Reader;
 
     /// <summary>The blocks that no stage has run yet.</summary>
-    public Guide Readme { get; private set; }
+    public Guide Tutorial { get; private set; }
 
     public int ControlPlane { get; private set; } = 1;
 
@@ -68,13 +68,13 @@ internal sealed class JourneySite : IAsyncDisposable
         await Machine.PrepareAsync();
     }
 
-    /// <summary>Continues the README's rebuild on another machine.</summary>
+    /// <summary>Continues the tutorial's rebuild on another machine.</summary>
     public async Task MoveAsync(int machine, int controlPlane)
     {
         ControlPlane = controlPlane;
         Shop.Node = controlPlane;
         Machine = new PackagedMachine(Cluster, machine);
-        Readme = User.Open("README").SkipUntil("dr-restore inventory");
+        Tutorial = User.Open("getting-started").SkipUntil("dr-restore inventory");
         await Machine.PrepareAsync();
     }
 

@@ -3,14 +3,14 @@ using Dr.Testing;
 namespace Dr.EndToEnd.Tests.Journey;
 
 /// <summary>
-/// The README, from its first command to its last, on one kubeadm lab and with the Debian package. The applications and their writers are
-/// the judges. <c>./test.sh --journey</c> runs it.
+/// The README's installation and then the whole tutorial, on one kubeadm lab and with the Debian package. The applications and their
+/// writers are the judges. <c>./test.sh --journey</c> runs it.
 /// </summary>
 [Trait(Tier.Name, Tier.Journey)]
 public sealed class JourneyTests
 {
     [Fact]
-    public async Task The_commands_of_the_readme_keep_its_promises()
+    public async Task The_commands_of_the_readme_and_the_tutorial_keep_their_promises()
     {
         using var log = new JourneyLog();
         await using var site = new JourneySite(log);

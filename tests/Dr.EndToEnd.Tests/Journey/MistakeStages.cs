@@ -16,7 +16,7 @@ internal sealed partial class MistakeStages(JourneySite site)
     {
         var backup = "";
         var objects = await site.Shop.ListObjectsAsync();
-        await site.Shop.WriteDuringAsync(async () => backup = await site.Readme.RunNextAsync("--namespace shop"));
+        await site.Shop.WriteDuringAsync(async () => backup = await site.Tutorial.RunNextAsync("--namespace shop"));
         var moment = Moment().Match(backup).Groups[1].Value;
         await site.Shop.UpgradeAsync("version=2");
         await site.Shop.AddAsync("upgraded");
@@ -31,7 +31,7 @@ internal sealed partial class MistakeStages(JourneySite site)
         var plan = await site.User.RunAsync(
             $"dr-restore rollback namespace/shop --at {moment} --kit rescue-kit.tar --dry-run"
         );
-        var report = await site.Readme.RunNextAsync("rollback namespace/shop --at");
+        var report = await site.Tutorial.RunNextAsync("rollback namespace/shop --at");
 
         _undo = report.Trim().Split('\n')[^1];
         await site.Shop.AssertHasStateOfAsync(DateTimeOffset.Parse(moment, CultureInfo.InvariantCulture));
@@ -48,7 +48,7 @@ internal sealed partial class MistakeStages(JourneySite site)
         await site.Shop.AddAsync("undone");
         site.User.Examples["run-20261224T144210Z-926598"] = UndoneRun().Match(_undo).Groups[1].Value;
 
-        site.Screens.Compare("undo", await site.Readme.RunNextAsync("rollback namespace/shop --from"));
+        site.Screens.Compare("undo", await site.Tutorial.RunNextAsync("rollback namespace/shop --from"));
 
         Assert.Equal(_upgraded, await site.Shop.ReadStateAsync());
     }
@@ -61,13 +61,13 @@ internal sealed partial class MistakeStages(JourneySite site)
         var issues = await site.Shop.ReportUntilAsync("table", () => site.Shop.QueryAsync("DROP TABLE issue"));
         await site.AwaitCoveredAsync();
 
-        var history = await site.Readme.RunNextAsync("dr-restore history");
+        var history = await site.Tutorial.RunNextAsync("dr-restore history");
         var drop = Assert.Single(
             history.Split('\n'),
             line => line.Contains("DROP TABLE gitea.public.issue", StringComparison.Ordinal)
         );
         site.User.Examples["2026-12-24T15:02:41.337Z"] = Moment().Match(drop).Groups[1].Value;
-        site.Screens.Compare("rollback-claim", await site.Readme.RunNextAsync("rollback pvc/shop/postgres"));
+        site.Screens.Compare("rollback-claim", await site.Tutorial.RunNextAsync("rollback pvc/shop/postgres"));
 
         await site.AssertHasIssuesAsync(issues, DateTimeOffset.MaxValue);
         Assert.Equal(state, await site.Shop.ReadStateAsync());
@@ -82,7 +82,7 @@ internal sealed partial class MistakeStages(JourneySite site)
         site.User.Examples["data/uploads"] = $"gitea/{Repository}";
         site.User.Examples["dr-restore sql"] = "echo \"SELECT 'title=' || name FROM issue\" | dr-restore sql";
 
-        var output = await site.Readme.RunNextAsync("dr-restore get");
+        var output = await site.Tutorial.RunNextAsync("dr-restore get");
 
         var titles = await site.Shop.ListIssuesAsync();
         var dump = await site.User.RunAsync("cat issue.sql");
@@ -109,7 +109,7 @@ internal sealed partial class MistakeStages(JourneySite site)
         );
 
         site.User.Examples["dr-restore restore"] = "dr-restore restore --kit rescue-kit.tar";
-        site.Screens.Compare("deletion", await site.Readme.RunNextAsync("--before-deletion"));
+        site.Screens.Compare("deletion", await site.Tutorial.RunNextAsync("--before-deletion"));
 
         await site.AssertHasIssuesAsync(issues, deleted);
         Assert.Equal(state, await site.Shop.ReadStateAsync());

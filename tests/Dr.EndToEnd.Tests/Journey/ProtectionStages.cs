@@ -12,7 +12,7 @@ internal sealed class ProtectionStages(JourneySite site)
         systemctl reload dr-service
         """;
 
-    // A job that the service starts at 02:00, or after one of the user's, would take the lock from a command of the README.
+    // A job that the service starts at 02:00, or after one of the user's, would take the lock from a command of the tutorial.
     private const string PostponeJobs = """
         later="0 $(date -u -d '12 hours' +%-H) * * *"
         sed -i "s/{volumes: auto}/{volumes: '$later'}/" /etc/dr/dr.yaml
@@ -25,7 +25,9 @@ internal sealed class ProtectionStages(JourneySite site)
     public async Task ProtectAsync()
     {
         site.User.Examples["10.0.0.11"] = KubeadmSite.Addresses(1);
-        await site.Readme.RunNextAsync("init --discover");
+        var readme = site.User.Open("README");
+        await readme.RunNextAsync("apt install");
+        await readme.RunNextAsync("init --discover");
         await AssertPrivateKeysAsync(site);
         // Each block has a shell of its own. Root's home stands for the safe.
         await site.User.RunAsync("install -D -m 600 admin.conf .kube/config; mv /etc/dr/rescue-kit.tar .");
@@ -34,7 +36,9 @@ internal sealed class ProtectionStages(JourneySite site)
         // A fast machine has proven the point before the first segment of the database's log is stored.
         await site.AwaitCoveredAsync();
 
-        site.Screens.Compare("status", await site.Readme.RunNextAsync("dr-restore status"));
+        // The shard of the chart runs the other way to install.
+        await readme.SkipUntil("dr-restore status").RunRestAsync();
+        site.Screens.Compare("status", await site.Tutorial.RunNextAsync("dr-restore status"));
 
         await TakePictureAsync();
         await site.User.RunAsync(PostponeJobs);
@@ -70,11 +74,11 @@ internal sealed class ProtectionStages(JourneySite site)
     {
         await site.User.RunAsync($"as-dr-service dr-service hold production {_firstProven} --because audit");
         await site.User.RunAsync(
-            $"mkdir /mnt/offsite; cat >>/etc/dr/dr.yaml <<END\n{site.Readme.Block("copies:")}\nEND"
+            $"mkdir /mnt/offsite; cat >>/etc/dr/dr.yaml <<END\n{site.Tutorial.Block("copies:")}\nEND"
         );
         var snapshots = await ListSnapshotsAsync();
 
-        await site.Readme.RunNextAsync("dr-service prune");
+        await site.Tutorial.RunNextAsync("dr-service prune");
 
         Assert.NotEmpty(snapshots.Except(await ListSnapshotsAsync()));
         await AssertPointsWholeAsync("");

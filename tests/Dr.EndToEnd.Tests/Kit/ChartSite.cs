@@ -107,11 +107,11 @@ internal sealed class ChartSite(KubeadmSite site) : IDisposable
         );
     }
 
-    /// <summary>Runs the first command of the README.</summary>
+    /// <summary>Runs the first command of the README's installation with Helm.</summary>
     /// <returns>The README, before its next command.</returns>
     public async Task<Guide> CreateIdentityAsync()
     {
-        var readme = User.Open("README");
+        var readme = User.Open("README").SkipUntil("dr-service keygen");
         var output = await readme.RunNextAsync("dr-service keygen");
         User.Examples["age1…"] = Regex.Match(output, @"age1\w+").Value;
         return readme;

@@ -36,7 +36,7 @@ internal sealed class ManualInstallation(KubeadmSite site, PackagedMachine machi
             """
         );
         Reader.Examples["10.77.0.11"] = Node;
-        await Reader.Open("install").SkipUntil("dr-service init").RunUntilAsync("chown dr:");
+        await Reader.Open("install-by-hand").RunUntilAsync("chown dr:");
         await Reader.RunAsync("chown dr: /mnt/recovery-points");
         await machine.ConfigureAsync("schedule: {proof: never, prune: never, check: never, drill: never}");
         await Reader.RunAsync("dr-service kit --from /etc/dr/keys/recovery.age --to /media/safe/rescue-kit.tar");
@@ -51,8 +51,7 @@ internal sealed class ManualInstallation(KubeadmSite site, PackagedMachine machi
         await machine.ConfigureAsync(guide.Block("endpoints:"));
         await guide.RunNextAsync(exitCode: 3);
         Assert.Contains("keys.none", await guide.RunNextAsync(exitCode: 3), StringComparison.Ordinal);
-        // The tests of RKE2 and k3s run their discovery.
-        await guide.RunUntilAsync("init --discover");
+        await guide.RunRestAsync();
         await Reader.RunAsync("systemctl enable --now dr-service");
     }
 
@@ -108,14 +107,15 @@ internal sealed class ManualInstallation(KubeadmSite site, PackagedMachine machi
     {
         var guide = Reader.Open("back-up-volumes");
         await machine.ConfigureAsync(guide.Block("types: all"));
-        await machine.ConfigureAsync(guide.Block("exclude:"));
-        await machine.ConfigureAsync(guide.Block("@hourly"));
-        await guide.RunUntilAsync("reader.yaml");
-        await guide.RunUntilAsync("--accept");
+        await machine.ConfigureAsync(guide.Block("volumes: auto"));
+        await guide.RunRestAsync();
         await machine.AddToUnitAsync(guide.Block("LoadCredential"));
         await machine.ConfigureAsync(guide.Block("readerKubeconfig"));
         await Reader.RunAsync("systemctl restart dr-service; as-dr-service dr-service check");
-        await guide.RunRestAsync();
+
+        var adjusting = Reader.Open("back-up-application");
+        await machine.ConfigureAsync(adjusting.Block("exclude:"));
+        await adjusting.RunRestAsync();
     }
 
     private async Task BackUpDatabaseAsync()

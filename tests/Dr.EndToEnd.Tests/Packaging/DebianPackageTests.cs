@@ -66,9 +66,9 @@ public sealed class DebianPackageTests(SharedLab labs)
         );
     }
 
-    /// <summary>Follows install.md, but leaves the first backup to the service.</summary>
+    /// <summary>Follows install-by-hand.md, but leaves the first backup to the service.</summary>
     private static Task ConfigureAsync(BareMachine machine) =>
-        machine.Reader.Open("install").SkipUntil("dr-service init").RunUntilAsync("dr-service backup");
+        machine.Reader.Open("install-by-hand").RunUntilAsync("dr-service backup");
 
     private static async Task AssertServiceProvesAsync(IHost host)
     {
