@@ -52,6 +52,25 @@ public sealed class RediscoveryTests : IAsyncDisposable
         await AssertChangedKeyIsNotTrustedAsync();
     }
 
+    [Fact]
+    public async Task A_unit_that_was_enabled_too_early_gets_all_keys_and_takes_no_second_cluster()
+    {
+        await _site.CreateAsync("1");
+        await _machine.PrepareAsync();
+        await Root.RunAsync(
+            "apt-get install -y ./dr-linux-x64.deb; scp 10.78.0.11:/etc/kubernetes/admin.conf .; ! systemctl enable --now dr-service"
+        );
+
+        await Root.RunAsync($"{Discover} --service --store-directory /mnt/recovery-points");
+
+        await AwaitStatusAsync("has the application", "grep -q '1 of 1 application protected'");
+        Assert.Contains(
+            "cannot add the cluster 'second'",
+            await Root.RunAsync($"! {Discover} --service --name second"),
+            StringComparison.Ordinal
+        );
+    }
+
     public ValueTask DisposeAsync() => _site.DisposeAsync();
 
     private async Task InstallAsync()

@@ -39,12 +39,7 @@ public sealed record ClusterVerdict(
         findings.AddRange(lags.Where(IsNew).ToList());
         var applications = seen.Applications.Count == 0 ? [] : ApplicationStatus.Of(seen, logs, findings, now);
         return new(
-            IsUnprotected(seen, applications) ? ProtectionState.Unprotected
-                : findings.Exists(finding => finding.IsDegrading)
-                || seen.NewestProven is null
-                || seen.Sources.Any(source => source.Moment is null || !source.IsComplete)
-                    ? ProtectionState.Attention
-                : ProtectionState.Protected,
+            StateOf(seen, findings, applications),
             seen.Sources,
             [.. findings.OrderByDescending(finding => finding.Severity)]
         )
@@ -57,6 +52,27 @@ public sealed record ClusterVerdict(
 
         bool IsNew(Finding finding) =>
             !findings.Exists(known => (known.Code, known.Subject) == (finding.Code, finding.Subject));
+    }
+
+    private static ProtectionState StateOf(
+        ClusterProtection seen,
+        List<Finding> findings,
+        IReadOnlyList<ApplicationStatus> applications
+    )
+    {
+        if (IsUnprotected(seen, applications))
+        {
+            return ProtectionState.Unprotected;
+        }
+
+        // One new application is no reason for attention, but a proof that has covered none of them is.
+        var lacksProof =
+            seen.NewestProven is null
+            || (applications.Count > 0 && applications.All(application => application.ProvenAt is null));
+        var lacksData = seen.Sources.Any(source => source.Moment is null || !source.IsComplete);
+        return lacksProof || lacksData || findings.Exists(finding => finding.IsDegrading)
+            ? ProtectionState.Attention
+            : ProtectionState.Protected;
     }
 
     // An application has a state of its own. Only the loss of all of them is also that of the cluster.
@@ -105,7 +121,7 @@ public enum ProtectionState
 {
     Protected,
 
-    /// <summary>It can be restored, with a warning; or no point is proven yet.</summary>
+    /// <summary>It can be restored, with a warning; or no point, or no application, is proven yet.</summary>
     Attention,
 
     /// <summary>It has no point, its newest is damaged, or its objective for data loss is missed. For a cluster: of its control plane, or of all its applications.</summary>

@@ -126,6 +126,8 @@ internal static class StatusText
             { State: ProtectionState.Unknown } => "UNKNOWN: its store cannot be read",
             { NewestProven: null } => "NOT PROVEN YET",
             _ when applications.ContainsKey(ProtectionState.Unprotected) => "needs attention",
+            _ when applications.Count > 0 && !applications.ContainsKey(ProtectionState.Protected) => "needs attention",
+            _ when summary.Sources.Any(source => source.Moment is null) => "needs attention",
             _ => "protected, but needs attention",
         };
         return applications.Count == 0

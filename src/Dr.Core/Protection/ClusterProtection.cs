@@ -49,7 +49,7 @@ public sealed record ClusterProtection
             ? newest
                 .Gaps.Select(source => (Source: (string?)source, Since: ProvenCopyOf(source, point => point.Gaps)))
                 .Append((Source: null, Since: new[] { newest.FilesCapturedAt, newest.StartedAt }.Min()!.Value))
-                .Concat(Applications.Select(application => (Source: (string?)null, Since: application.ProvenAsOf)))
+                .Concat(Applications.Select(application => (Source: (string?)null, Since: ProvenCopyOf(application))))
                 .MinBy(source => source.Since)
             : null;
 
@@ -185,6 +185,12 @@ public sealed record ClusterProtection
                 ),
             ],
         };
+
+    // Without a proof it counts from when its first backup was due, which can be hours before Dr was installed.
+    private DateTimeOffset ProvenCopyOf(StoredApplication application) =>
+        application.ProvenAt is null
+            ? new[] { application.ProvenAsOf, Past.Last().Point.StartedAt }.Max()
+            : application.ProvenAsOf;
 
     private DateTimeOffset ProvenCopyOf(string source, Func<RecoveryPoint, IReadOnlyList<string>> gapsOf) =>
         (

@@ -73,14 +73,16 @@ public static class DatabaseChanges
     {
         var rows = HumanText.Count(change.Rows ?? 0, "row");
         rows += change.Transactions is { } count ? $" in {count} transactions" : "";
+        // The server's statistics lag, and have 0 for a table whose rows they have not counted yet.
+        var estimate = change.Rows > 0 ? $" (about {rows})" : "";
         var what = change.Operation switch
         {
             LogEventKind.Update => $"UPDATE {change.Table} ({rows})",
             LogEventKind.Delete => $"DELETE FROM {change.Table} ({rows})",
-            LogEventKind.Truncate => $"TRUNCATE {change.Table} (about {rows})",
+            LogEventKind.Truncate => $"TRUNCATE {change.Table}{estimate}",
             LogEventKind.DropColumn => $"ALTER TABLE {change.Table} DROP COLUMN {change.Column}",
-            LogEventKind.DropTable => $"DROP TABLE {change.Table} (about {rows})",
-            _ => $"DROP DATABASE {change.Table} (about {rows})",
+            LogEventKind.DropTable => $"DROP TABLE {change.Table}{estimate}",
+            _ => $"DROP DATABASE {change.Table}{estimate}",
         };
         return change.Repeats is { } repeats ? $"{what}, and {HumanText.Count(repeats, "time")} since" : what;
     }

@@ -14,7 +14,7 @@ internal sealed class Confirmation(ProgramEnvironment environment)
             throw new DrException(
                 ErrorCode.Usage,
                 "cannot ask for confirmation: this is not a terminal",
-                "run the same command in a terminal, or add --yes; `dr-restore plan` or --dry-run shows what a restore would do"
+                "run the same command in a terminal, where it shows what it will do and asks; or add --yes"
             );
         }
     }

@@ -130,5 +130,8 @@ internal static class InitText
     }
 
     private static List<string> NextCommands(string file) =>
-        [.. ((string[])["check", "backup", "prove"]).Select(command => $"dr-service {command} --config {file}")];
+        [
+            .. ((string[])["check", "backup", "prove"]).Select(command => $"dr-service {command} --config {file}"),
+            $"dr-service run --config {file}    # nothing is scheduled without it; --service sets up systemd instead",
+        ];
 }

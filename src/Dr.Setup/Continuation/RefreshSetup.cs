@@ -27,6 +27,7 @@ public sealed class RefreshSetup(KitRequest request, ProgramEnvironment environm
     {
         var old = DrConfiguration.Read(request.File, environment.Variable);
         var yaml = new YamlEditor(await File.ReadAllTextAsync(request.File, cancellationToken));
+        RefuseNewName(old);
         var cluster = old.Cluster(request.Cluster, "--name NAME");
         RefuseOtherStore(old);
         RefuseOwnCluster(yaml, old, cluster);
@@ -121,6 +122,18 @@ public sealed class RefreshSetup(KitRequest request, ProgramEnvironment environm
     }
 
     // The user may repeat the first command, with its store.
+    private void RefuseNewName(DrConfiguration old)
+    {
+        if (request.Cluster is { } name && old.Clusters.All(cluster => $"{cluster.Name}" != name))
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                $"cannot add the cluster '{name}' to {request.File}, which protects {string.Join(", ", old.Clusters.Select(cluster => cluster.Name))}",
+                "a second cluster needs its own dr.yaml: run this on another machine, or without --service and with --to FILE in another folder"
+            );
+        }
+    }
+
     private void RefuseOtherStore(DrConfiguration old)
     {
         var named = request.Store is null

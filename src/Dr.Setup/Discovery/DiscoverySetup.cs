@@ -93,14 +93,14 @@ public sealed class DiscoverySetup(
         var refused = await TryEtcdAsync(configuration, cancellationToken);
         gaps.AddRange(new[] { unrecorded, refused }.OfType<string>().Concat(logins.Notes));
         var databases = await ListDatabasesAsync(configuration, gaps, progress, cancellationToken);
-        gaps.AddRange(
-            service is null
-                ? []
-                : await service.InstallAsync(
-                    await PackagedService.ListMachinesAsync(api, cluster, cancellationToken),
-                    cancellationToken
-                )
-        );
+        if (service is not null)
+        {
+            var machines = await PackagedService.ListMachinesAsync(api, cluster, cancellationToken);
+            gaps.AddRange(await service.InstallAsync(machines, cancellationToken));
+            // A unit that was enabled too early has started as soon as its first keys existed, without the others.
+            await service.RestartIfRunningAsync(cancellationToken);
+        }
+
         return new SetupReport(
             file,
             name,

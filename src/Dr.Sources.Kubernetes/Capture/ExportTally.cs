@@ -1,6 +1,7 @@
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Redaction;
+using Dr.Infrastructure.Wording;
 using Dr.Manifests;
 using Dr.Sources.Kubernetes.Leaks;
 using Dr.Sources.Kubernetes.Model;
@@ -103,12 +104,12 @@ internal sealed class ExportTally
             kind.Code,
             outcome switch
             {
-                LeakOutcome.Redacted => $"{count} values that looked like a secret were redacted",
+                LeakOutcome.Redacted => $"redacted {HumanText.Count(count, "value")} that looked like a secret",
                 LeakOutcome.AnnotationDropped =>
-                    $"{count} values in last-applied annotations looked like a secret: the annotations were left out",
-                _ => $"{count} values that look like a secret are in the export, as policy allows",
+                    $"{HumanText.Count(count, "value")} in last-applied annotations looked like a secret: the annotations were left out",
+                _ => $"exported {HumanText.Count(count, "value")} that looked like a secret, as policy allows",
             },
-            "the point's sealed contents list the locations under sources.objects.leaks; move these values into Secrets"
+            "move these values into Secrets; `dr-service backup --verbose` and the service's log name their objects"
         );
 
     private static Finding Apart(int count) =>

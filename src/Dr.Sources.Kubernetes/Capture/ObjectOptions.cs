@@ -2,6 +2,7 @@ using Dr.Capture;
 using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Findings;
+using Dr.Infrastructure.Files;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
@@ -29,7 +30,10 @@ public sealed record ObjectOptions(ClusterConnectionOptions Connection, ObjectCa
             throw new DrException(
                 ErrorCode.Usage,
                 $"cannot read the kubeconfig {file}: there is no such file",
-                "first set objects.kubeconfig to your own kubeconfig and run `dr-service rbac` to print the account that an export needs; then switch to that account's kubeconfig"
+                KeyFile.HintForMissing(
+                    file,
+                    "first set objects.kubeconfig to your own kubeconfig and run `dr-service rbac` to print the account that an export needs; then switch to that account's kubeconfig"
+                )
             );
         }
 

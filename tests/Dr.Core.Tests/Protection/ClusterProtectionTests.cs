@@ -33,6 +33,21 @@ public sealed class ClusterProtectionTests : IDisposable
     }
 
     [Fact]
+    public async Task An_application_without_a_proof_is_not_older_than_the_first_point()
+    {
+        await ProveAsync(await PointAsync(1000), passed: true);
+        var due = _fixture.Clock.GetUtcNow().AddHours(-16);
+        _fixture.Clock.Advance(TimeSpan.FromHours(1));
+
+        var seen = (await SeeAsync()).WithApplications(
+            "volumes",
+            [new("shop", [], [], []) { CompleteAsOf = due, ProvenAsOf = due }]
+        );
+
+        Assert.Equal(1, (int)seen.ProvenAge!.Value.TotalHours);
+    }
+
+    [Fact]
     public async Task Data_loss_is_measured_from_the_newest_proven_point_and_not_from_the_newest()
     {
         await ProveAsync(await PointAsync(1000), passed: true);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Dr.History.Changes;
+using Dr.Modules.Browsing;
 using Dr.Sources.Volumes.Engines.PostgreSql.Wal;
 using Dr.Sources.Volumes.Format;
 
@@ -11,6 +12,22 @@ public sealed class DeletionChoiceTests
     private const string Queue = "50:delete:200 40:delete:900 30:delete:300 20:delete:150 1:delete:400";
 
     private static readonly DateTimeOffset s_now = new(2027, 1, 4, 12, 0, 0, TimeSpan.Zero);
+
+    [Theory]
+    [InlineData(3, "pvc/shop/db: DROP TABLE orders (about 3 rows)")]
+    [InlineData(0, "pvc/shop/db: DROP TABLE orders")]
+    public void A_dropped_table_whose_rows_were_not_counted_is_not_shown_as_empty(long rows, string expected) =>
+        Assert.Equal(
+            expected,
+            DatabaseChanges.Describe([
+                new HistoryChange("volumes", "shop/db", ChangeType.Deleted, s_now)
+                {
+                    Operation = LogEventKind.DropTable,
+                    Table = "orders",
+                    Rows = rows,
+                },
+            ])
+        );
 
     /// <param name="events">Each as <c>MINUTES AGO:KIND:ROWS</c>, and optionally the rows that are left.</param>
     [Theory]
