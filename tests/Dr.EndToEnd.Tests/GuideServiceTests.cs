@@ -181,6 +181,12 @@ public sealed class GuideServiceTests : IAsyncDisposable
         // The backup's account may only read.
         await Reader.RunAsync($"mariadb -e \"GRANT ALL ON *.* TO dr@'{Own}'\"");
         var hosts = await Reader.RunAsync(Hosts);
+        var moment = await MomentAsync();
+        await Reader.RunAsync("mariadb cattle -e 'SET foreign_key_checks = 0; DELETE FROM host'");
+        await MomentAsync();
+        await Reader.RunAsync($"dr-restore restore mysql:cattle.host --at {moment} --overwrite --yes");
+        Assert.Equal(hosts, await Reader.RunAsync(Hosts));
+
         await Reader.RunAsync(
             "mariadb-dump --databases cattle >cattle.sql; as-dr-service dr-service backup; as-dr-service dr-service prove"
         );

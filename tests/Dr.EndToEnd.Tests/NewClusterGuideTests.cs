@@ -17,7 +17,7 @@ public sealed class NewClusterGuideTests : TwoClusters
         using var shell = OpenShell();
         var guide = Read(shell).Open("move-applications");
 
-        await guide.RunUntilAsync("--from latest");
+        await guide.RunUntilAsync("--replicas=1");
         // As on another machine.
         Directory.Delete(Stage.File("old-shop"), recursive: true);
         await guide.RunNextAsync();

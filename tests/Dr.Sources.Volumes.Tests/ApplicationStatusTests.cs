@@ -56,6 +56,26 @@ public sealed class ApplicationStatusTests(SharedApiServer servers)
     }
 
     [Fact]
+    public async Task A_cluster_needs_attention_until_one_of_its_applications_is_proven()
+    {
+        using var fixture = await VolumeFixture.StartAsync(servers);
+        await fixture.AddAsync("data");
+        await fixture.BackUpAsync();
+        await fixture.RunAsync(0, "dr-service prove production");
+        await fixture.AddAsync("later");
+        await fixture.BackUpAsync();
+
+        var unproven = await fixture.RunAsync(3, "dr-restore status");
+        await fixture.RunAsync(0, "dr-service prove production");
+        await fixture.AddOtherAsync("media");
+        await fixture.BackUpAsync();
+        var proven = await fixture.RunAsync(0, "dr-restore status");
+
+        Assert.Contains("production: needs attention; 0 of 1", unproven.Out, StringComparison.Ordinal);
+        Assert.Contains("production: protected; 1 of 2", proven.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task An_application_is_shown_as_deleted_before_a_backup_has_recorded_that()
     {
         using var fixture = await VolumeFixture.StartAsync(servers);

@@ -65,7 +65,7 @@ public sealed record ClusterVerdict(
             return ProtectionState.Unprotected;
         }
 
-        // One new application is no reason for attention, but a proof that has covered none of them is.
+        // A new application waits for its first proof. The cluster needs attention only if no application is proven.
         var lacksProof =
             seen.NewestProven is null
             || (applications.Count > 0 && applications.All(application => application.ProvenAt is null));

@@ -121,7 +121,6 @@ public sealed class RefreshSetup(KitRequest request, ProgramEnvironment environm
         }
     }
 
-    // The user may repeat the first command, with its store.
     private void RefuseNewName(DrConfiguration old)
     {
         if (request.Cluster is { } name && old.Clusters.All(cluster => $"{cluster.Name}" != name))
@@ -134,6 +133,7 @@ public sealed class RefreshSetup(KitRequest request, ProgramEnvironment environm
         }
     }
 
+    // The user may repeat the first command, with its store.
     private void RefuseOtherStore(DrConfiguration old)
     {
         var named = request.Store is null
