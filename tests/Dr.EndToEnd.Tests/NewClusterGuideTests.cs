@@ -17,10 +17,9 @@ public sealed class NewClusterGuideTests : TwoClusters
         using var shell = OpenShell();
         var guide = Read(shell).Open("move-applications");
 
-        await guide.RunUntilAsync("--replicas=1");
-        // As on another machine.
-        Directory.Delete(Stage.File("old-shop"), recursive: true);
-        await guide.RunNextAsync();
+        await RunOnOtherNodeAsync(guide, "--dry-run");
+        await guide.RunNextAsync("dr-service backup");
+        await RunOnOtherNodeAsync(guide, "--replicas=1");
 
         Assert.Equal("last old old.example oldx1", await StateAsync("shop"));
     }
@@ -36,6 +35,18 @@ public sealed class NewClusterGuideTests : TwoClusters
         await Read(shell).Open("move-applications").SkipUntil("--data-only").RunRestAsync();
 
         Assert.Equal("old old new.example newx1", await StateAsync("shop"));
+    }
+
+    /// <summary>Both nodes are this machine. The new one must not see the old one's directory.</summary>
+    private async Task RunOnOtherNodeAsync(Guide guide, string text)
+    {
+        var directory = Stage.File("old-shop");
+        Directory.Move(directory, Stage.File("hidden"));
+        await guide.RunNextAsync(text);
+        if (!Directory.Exists(directory))
+        {
+            Directory.Move(Stage.File("hidden"), directory);
+        }
     }
 
     private PageShell OpenShell()
