@@ -98,5 +98,20 @@ public sealed class ReleasedRollbackTests : IAsyncDisposable
         );
 
         Assert.Equal((state, $"{state}\n{rows}"), (setting, data));
+        // A field that Dr has kept would make the next server-side apply fail.
+        Assert.DoesNotContain(
+            "dr-restore",
+            await _site.KubectlAsync(
+                "-n",
+                "bank",
+                "get",
+                "configmap",
+                "settings",
+                "-o",
+                "jsonpath={..manager}",
+                "--show-managed-fields"
+            ),
+            StringComparison.Ordinal
+        );
     }
 }

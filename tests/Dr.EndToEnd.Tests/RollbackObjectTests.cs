@@ -53,6 +53,28 @@ public sealed class RollbackObjectTests : RollbackCluster
     }
 
     [Fact]
+    public async Task After_an_undo_the_deployer_can_change_and_remove_its_fields()
+    {
+        await DeployAsync("old", "");
+        await Stage.BackUpAsync(Cancellation);
+        await DeployAsync("new", "minReadySeconds: 1");
+        var rollback = (await RunAsync(RollBack)).AssertExitCode(0);
+
+        (await RunAsync(UndoOf(rollback))).AssertExitCode(0);
+        await DeployAsync("next", "");
+
+        Assert.Equal("next", await FieldAsync("deploy/web", "..image"));
+        Assert.Empty(await FieldAsync("deploy/web", ".spec.minReadySeconds"));
+
+        async Task DeployAsync(string image, string spec)
+        {
+            var file = Stage.File("web.yaml");
+            await File.WriteAllTextAsync(file, $"---\n{Workload("Deployment", "web", image, spec)}", Cancellation);
+            await KubectlAsync($"apply --server-side --field-manager=helm --validate=false -f {file}");
+        }
+    }
+
+    [Fact]
     public async Task No_claim_goes_with_a_stopped_or_removed_StatefulSet()
     {
         const string WithClaim = """

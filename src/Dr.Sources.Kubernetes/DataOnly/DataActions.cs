@@ -1,10 +1,8 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
-using Dr.Json;
 using Dr.LiveCluster.Workloads;
 using Dr.Modules.Restores;
 using Dr.Recovery.Running;
@@ -91,7 +89,7 @@ internal sealed class DataSecretsAction(TargetCluster target, RestoreSource sour
             await StartAction.CreateAgainAsync(client, wanted, cancellationToken);
         }
 
-        await StartAction.DisownAsync(client, wanted.Name, cancellationToken);
+        await new ObjectWriter(client).DisownAsync(wanted.Name, cancellationToken);
     }
 }
 
@@ -114,25 +112,6 @@ internal sealed class StartAction(TargetCluster target, RestoreSource source) : 
         );
     }
 
-    /// <summary>Gives up the fields that Dr has written, so that no later apply has a conflict with it.</summary>
-    public static async Task DisownAsync(ApiClient client, ObjectName name, CancellationToken cancellationToken)
-    {
-        var live = await client.FindAsync(name, cancellationToken);
-        var managers = live.ListAt("metadata", "managedFields");
-        var others = managers.Where(entry => entry.TextAt("manager") != ApiWrite.FieldManager).ToList();
-        if (others.Count < managers.Count)
-        {
-            // The server ignores an empty list.
-            var patch = new { Metadata = new { ManagedFields = others.DefaultIfEmpty(new JsonObject()) } };
-            await client.MergeAsync(
-                name,
-                JsonSerializer.SerializeToUtf8Bytes(patch, DrJson.Line),
-                new() { Existing = live },
-                cancellationToken
-            );
-        }
-    }
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         using var client = await target.ConnectAsync(cancellationToken);
@@ -148,7 +127,7 @@ internal sealed class StartAction(TargetCluster target, RestoreSource source) : 
                 await client.MergeAsync(name, ObjectWriter.Bytes(patch), new() { Existing = live }, cancellationToken);
             }
 
-            await DisownAsync(client, name, cancellationToken);
+            await new ObjectWriter(client).DisownAsync(name, cancellationToken);
         }
 
         foreach (var cluster in saved.Where(Hibernation.IsOn))

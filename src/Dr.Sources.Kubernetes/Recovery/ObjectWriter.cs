@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Json;
 using Dr.Sources.Kubernetes.Comparison;
 
 namespace Dr.Sources.Kubernetes.Recovery;
@@ -171,6 +172,25 @@ internal sealed class ObjectWriter(ApiClient client)
         && JsonNode.DeepEquals(content["imagePullSecrets"], found["imagePullSecrets"]);
 
     public static byte[] Bytes(JsonNode content) => JsonSerializer.SerializeToUtf8Bytes(content, s_deep);
+
+    /// <summary>Gives up the fields that Dr has written, so that no later apply has a conflict with it.</summary>
+    public async Task DisownAsync(ObjectName name, CancellationToken cancellationToken)
+    {
+        var live = await client.FindAsync(name, cancellationToken);
+        var managers = live.ListAt("metadata", "managedFields");
+        var others = managers.Where(entry => entry.TextAt("manager") != ApiWrite.FieldManager).ToList();
+        if (others.Count < managers.Count)
+        {
+            // The server ignores an empty list.
+            var patch = new { Metadata = new { ManagedFields = others.DefaultIfEmpty(new JsonObject()) } };
+            await client.MergeAsync(
+                name,
+                JsonSerializer.SerializeToUtf8Bytes(patch, DrJson.Line),
+                new() { Existing = live },
+                cancellationToken
+            );
+        }
+    }
 
     // An interrupted create may have succeeded. A server that is starting or stopping answers valid requests with 500 or 503.
     private static bool MayBeThere(ClusterException e) =>

@@ -100,23 +100,42 @@ internal sealed class StoredOwnership(
             tally.Report(refusal);
         }
 
-        if (
-            (isWritten || (isLinked && IsUnchanged(one, stored, live)))
-            && stored.At("metadata", "managedFields") is { } managers
-        )
+        if (isWritten || (isLinked && IsUnchanged(one, stored, live)))
         {
-            // A set of fields identifies an owner reference by its uid.
-            var text = uids.Aggregate(
-                managers.ToJsonString(DrJson.Line),
-                (all, uid) => all.Replace(uid.Old, uid.New, StringComparison.Ordinal)
-            );
-            await PatchAsync(
-                target,
-                "managedFields",
-                JsonNode.Parse(text, documentOptions: new() { MaxDepth = ObjectDepth.Most })!,
-                cancellationToken
-            );
+            await WriteManagersAsync(target, stored, uids, cancellationToken);
         }
+    }
+
+    private async Task WriteManagersAsync(
+        ObjectName target,
+        JsonObject stored,
+        List<(string Old, string New)> uids,
+        CancellationToken cancellationToken
+    )
+    {
+        if (stored.At("metadata", "managedFields") is not JsonArray managers)
+        {
+            return;
+        }
+
+        // The rollbacks of release 386cf6da have saved only the managers' names. The server would ignore those, and Dr would keep the fields.
+        if (managers.Any(entry => entry.TextAt("operation") is null))
+        {
+            await _writer.DisownAsync(target, cancellationToken);
+            return;
+        }
+
+        // A set of fields identifies an owner reference by its uid.
+        var text = uids.Aggregate(
+            managers.ToJsonString(DrJson.Line),
+            (all, uid) => all.Replace(uid.Old, uid.New, StringComparison.Ordinal)
+        );
+        await PatchAsync(
+            target,
+            "managedFields",
+            JsonNode.Parse(text, documentOptions: new() { MaxDepth = ObjectDepth.Most })!,
+            cancellationToken
+        );
     }
 
     private bool IsWrittenByDr(StagedObject one, JsonObject stored, JsonObject live) =>

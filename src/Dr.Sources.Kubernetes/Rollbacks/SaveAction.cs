@@ -29,6 +29,7 @@ internal sealed class SaveAction(TargetCluster target, RestoreSource source, Res
         var states = await ApplicationStates.ReadAsync(client, types, plan.Inventory, source, cancellationToken);
         var changes = await new RollbackSurvey(client, types, states, plan).RunAsync(source, cancellationToken);
         var members = states.Live.Values.Where(item => !HeldClaims.IsHeld(item.Content)).ToList();
+        await AddManagedFieldsAsync(client, members, cancellationToken);
         var others = await ReadContextAsync(client, states, members, cancellationToken);
         if (File.Exists(SavedObjects.FileIn(context.Folder)))
         {
@@ -44,6 +45,23 @@ internal sealed class SaveAction(TargetCluster target, RestoreSource source, Res
             ]
         );
         return StepOutcome.With(HumanText.Count(members.Count, "object"), changes, []);
+    }
+
+    /// <summary>A listed object has only the names of its field managers. An undo needs their fields, or the next apply conflicts with it.</summary>
+    private static async Task AddManagedFieldsAsync(
+        ApiClient client,
+        List<ServedObject> members,
+        CancellationToken cancellationToken
+    )
+    {
+        foreach (var member in members.Where(member => !member.IsRoutine))
+        {
+            var whole = await client.FindAsync(member.Name, cancellationToken);
+            if (whole.At("metadata", "managedFields") is { } managers)
+            {
+                member.Content["metadata"]!["managedFields"] = managers.DeepClone();
+            }
+        }
     }
 
     /// <summary>The volumes of the claims, and the rest of the namespace, which an undo must not take for new.</summary>
