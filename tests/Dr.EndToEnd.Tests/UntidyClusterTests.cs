@@ -41,8 +41,9 @@ public sealed class UntidyClusterTests(SharedMariaDb databases)
         await server.ApplyAsync(Untidy, Cancellation);
         await DefineAsync(server, "queues.example.com", "Topic");
 
-        var check = (await stage.Service("check", "--json").RunAsync(Cancellation)).AssertExitCode(3);
-        var backup = (await stage.BackUpAsync(Cancellation)).AssertExitCode(3);
+        // All three are notices: the metrics API stores nothing, and etcd has the topics and the redacted value.
+        var check = (await stage.Service("check", "--json").RunAsync(Cancellation)).AssertExitCode(0);
+        var backup = (await stage.BackUpAsync(Cancellation)).AssertExitCode(0);
         (await stage.Prove().RunAsync(Cancellation)).AssertExitCode(0);
 
         Assert.DoesNotContain("cattle.io", role, StringComparison.Ordinal);
