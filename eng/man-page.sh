@@ -9,11 +9,14 @@ program="$1"
 name="$(basename "$program")"
 version="$("$program" --version)"
 help="$("$program" --help)"
+# The overview has its commands in groups, between the usage and the options.
+mapfile -t commands < <(sed -nE '/^Usage: /,/^Options:$/s/^  ([a-z][a-z-]*)  .*/\1/p' <<<"$help")
+[ ${#commands[@]} -gt 0 ] || fail "the help of $name lists no command" "adapt this script to the layout of $name --help"
 
-# section HEADING: the lines of one section of the help on stdin, escaped for roff.
-section() { sed -n "/^$1:\$/,/^\$/{/^  /p}" | sed 's/\\/\\e/g; s/-/\\-/g; s/ *$//'; }
+escape() { sed 's/\\/\\e/g; s/-/\\-/g; s/ *$//'; }
 
-text() { section "$1" | sed 's/^  /\\\&/'; }
+# text HEADING: the lines of one section of the help on stdin, escaped for roff.
+text() { sed -n "/^$1:\$/,/^\$/{/^  /p}" | escape | sed 's/^  /\\\&/'; }
 
 # rows HEADING FIRST: a two-column section as tagged paragraphs. A row starts with a character that matches FIRST; both columns may wrap.
 rows() {
@@ -42,12 +45,12 @@ command_section() {
 }
 
 echo ".TH ${name^^} 1 $2 \"Dr ${version%%+*}\""
-printf '.nh\n.ad l\n.SH NAME\n%s \\- %s\n' "${name//-/\\-}" "$(section Description <<<"$help" | xargs -d '\n' | tr -s ' ' | cut -c2-)"
-printf '.SH SYNOPSIS\n%s\n' "$(text Usage <<<"$help")"
+printf '.nh\n.ad l\n.SH NAME\n%s \\- %s\n' "${name//-/\\-}" "$(head -n 1 <<<"$help" | escape)"
+printf '.SH SYNOPSIS\n%s\n' "$(sed -n 's/^Usage: //p' <<<"$help" | escape)"
 printf '.SH OPTIONS\n%s\n' "$(rows Options - <<<"$help")"
 echo .SH COMMANDS
-while read -r command; do
+for command in "${commands[@]}"; do
   command_section "$command"
-done < <(sed -nE '/^Commands:$/,/^$/s/^  ([a-z-]+).*/\1/p' <<<"$help")
-printf '.SH "EXIT STATUS"\n%s\n' "$(rows 'Exit codes' '[0-9]' <<<"$help")"
+done
+printf '.SH "EXIT STATUS"\n%s\n' "$("$program" "${commands[0]}" --help | rows 'Exit codes' '[0-9]')"
 printf '.SH "SEE ALSO"\nThe manual and the runbooks are in /usr/share/doc/dr.\n'
