@@ -65,10 +65,10 @@ public sealed record ClusterVerdict(
             return ProtectionState.Unprotected;
         }
 
-        // A new application waits for its first proof. The cluster needs attention only if no application is proven.
+        // A new application or database waits for its first proof. That needs attention only if no application has proven claims.
         var lacksProof =
             seen.NewestProven is null
-            || (applications.Count > 0 && applications.All(application => application.ProvenAt is null));
+            || (seen.Applications.Count > 0 && seen.Applications.All(application => application.ProvenAt is null));
         var lacksData = seen.Sources.Any(source => source.Moment is null || !source.IsComplete);
         return lacksProof || lacksData || findings.Exists(finding => finding.IsDegrading)
             ? ProtectionState.Attention
