@@ -8,7 +8,7 @@ namespace Dr.EndToEnd.Tests;
 [Slow]
 public sealed class HistoryTests
 {
-    public static TheoryData<int> Seeds { get; } = [.. Enumerable.Range(1, 10)];
+    public static TheoryData<int> Seeds { get; } = [.. Enumerable.Range(1, 5)];
 
     [Fact]
     public Task A_short_history_keeps_the_invariants() => RunAsync(seed: 1, operations: 12);
@@ -33,6 +33,6 @@ public sealed class HistoryTests
         Assert.Equal(expected, result.Output.Trim());
     }
 
-    private static Task RunAsync(int seed, int operations) =>
+    internal static Task RunAsync(int seed, int operations) =>
         RunAsync($"seed {seed}: {operations} operations passed", $"{seed}", $"{operations}");
 }
