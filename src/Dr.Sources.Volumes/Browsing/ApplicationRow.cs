@@ -139,9 +139,8 @@ internal sealed class ApplicationRow(ApplicationTimeline timeline, OverviewQuery
         {
             { Cluster: not null } => "its cluster was replaced",
             { HasSameVolume: true } => "its state before it lost data",
-            { IsRecreated: true } => "created again",
-            _ when IsExcluded(life) => "no longer backed up",
-            _ when IsRecreated(life) => "created again",
+            { IsRecreated: false } when IsExcluded(life) => "no longer backed up",
+            _ when IsRecreated(life) => "its state on an earlier volume",
             _ => "deleted",
         };
 
