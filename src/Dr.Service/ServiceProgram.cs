@@ -27,18 +27,18 @@ internal static class ServiceProgram
                 "Back up and check",
                 [
                     new StatusCommand(environment, ServiceIdentity.Name),
-                    new BackupCommand(environment),
-                    new ProveCommand(environment),
-                    new CheckCommand(environment),
+                    new BackupCommand(environment).WithAccountHint(),
+                    new ProveCommand(environment).WithAccountHint(),
+                    new CheckCommand(environment).WithAccountHint(),
                 ]
             ),
             new(
                 "Manage the stored points",
                 [
-                    new CopyCommand(environment),
-                    new PruneCommand(environment),
-                    new HoldCommand(environment),
-                    new ReleaseCommand(environment),
+                    new CopyCommand(environment).WithAccountHint(),
+                    new PruneCommand(environment).WithAccountHint(),
+                    new HoldCommand(environment).WithAccountHint(),
+                    new ReleaseCommand(environment).WithAccountHint(),
                 ]
             ),
             new(

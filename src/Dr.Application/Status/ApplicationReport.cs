@@ -2,7 +2,6 @@ using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
-using Dr.Modules.Sandboxes;
 using Dr.Modules.Sources;
 using Dr.Protection;
 
@@ -32,13 +31,12 @@ public sealed record ApplicationReport(
     /// <param name="given">The options that select the store, each with a space before it; null for the primary store of that file.</param>
     public ApplicationReport WithCommands(DrConfiguration configuration, string? given = null)
     {
-        var isSystemWide = configuration.File == ConfigurationFile.SystemWide;
         var file = ApplicationCommands.FileOption(configuration);
 
         // The packaged service must own what a backup writes.
         var account =
             configuration.Release is { } release ? $"{release.Exec} "
-            : isSystemWide && new ServerPrograms(null).Find(null, "as-dr-service") is not null ? "as-dr-service "
+            : InstalledService.Reads(configuration.File) ? $"{InstalledService.Prefix} "
             : "";
         var options = ApplicationCommands.OptionsFor(configuration, Cluster, given);
         return this with

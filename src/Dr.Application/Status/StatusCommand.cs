@@ -54,6 +54,7 @@ public sealed class StatusCommand : DrCommand
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
         var configuration = invocation.ReadConfiguration();
+        await NoteStoppedServiceAsync(invocation, configuration, cancellationToken);
         var name = invocation.Value(_named) ?? invocation.Value(_cluster);
         if (invocation.Value(_namespace) is { } space)
         {
@@ -88,6 +89,23 @@ public sealed class StatusCommand : DrCommand
         var report = new StatusReport(invocation.Clock.GetUtcNow(), summaries);
         invocation.Write(report, console => Show(console, report, configuration, invocation));
         return summaries.TrueForAll(summary => summary.State == ProtectionState.Protected) ? null : ErrorCode.Degraded;
+    }
+
+    // The store shows that backups have stopped only when the objective is missed.
+    private static async Task NoteStoppedServiceAsync(
+        Invocation invocation,
+        DrConfiguration configuration,
+        CancellationToken cancellationToken
+    )
+    {
+        if (
+            InstalledService.Reads(configuration.File)
+            && await InstalledService.IsDownAsync(invocation.Clock, cancellationToken)
+        )
+        {
+            invocation.Note("warning: dr-service is not running on this machine, so it takes no backups");
+            invocation.Note("hint: see `journalctl -u dr-service`, then run `systemctl start dr-service`");
+        }
     }
 
     private void Show(IAnsiConsole console, StatusReport report, DrConfiguration configuration, Invocation invocation)

@@ -38,6 +38,8 @@ public sealed class DebianPackageTests(SharedLab labs)
             await InstallAsync(host);
             await ConfigureAsync(machine);
             await AssertServiceProvesAsync(host);
+            await AssertRootIsRemindedOfPrefixAsync(host);
+            await AssertStatusNamesStoppedServiceAsync(host);
             await AssertUpgradeKeepsAllAsync(host);
             await AssertPurgeKeepsAllAsync(host);
         }
@@ -84,6 +86,38 @@ public sealed class DebianPackageTests(SharedLab labs)
             "dr /usr/lib/dr/dr-service",
             await RunAsync(host, "ps -o user=,exe= -p $(systemctl show -P MainPID dr-service) | xargs")
         );
+    }
+
+    private static async Task AssertRootIsRemindedOfPrefixAsync(IHost host)
+    {
+        const string Reminder = "this ran as root";
+        Assert.DoesNotContain(Reminder, await RunAsync(host, "dr-service prune --dry-run 2>&1"));
+
+        // A read-only store fails for both accounts.
+        await RunAsync(host, "mount --bind -o ro /mnt/recovery-points /mnt/recovery-points");
+        try
+        {
+            Assert.Contains(Reminder, await RunAsync(host, "! dr-service backup 2>&1"));
+            Assert.Contains(Reminder, await RunAsync(host, "! dr-service check 2>&1"));
+            Assert.DoesNotContain(Reminder, await RunAsync(host, "! as-dr-service dr-service backup 2>&1"));
+        }
+        finally
+        {
+            await RunAsync(host, "umount /mnt/recovery-points");
+        }
+    }
+
+    private static async Task AssertStatusNamesStoppedServiceAsync(IHost host)
+    {
+        const string Status = "dr-restore status 2>&1 || true";
+        const string Warning = "dr-service is not running";
+        Assert.DoesNotContain(Warning, await RunAsync(host, Status));
+
+        Assert.Contains(Warning, await RunAsync(host, $"systemctl stop dr-service; {Status}"));
+
+        // Without the unit, another scheduler may take the backups.
+        Assert.DoesNotContain(Warning, await RunAsync(host, $"systemctl disable dr-service; {Status}"));
+        await RunAsync(host, "systemctl enable --now dr-service");
     }
 
     private static async Task AssertUpgradeKeepsAllAsync(IHost host)
