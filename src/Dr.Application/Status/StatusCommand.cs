@@ -104,7 +104,7 @@ public sealed class StatusCommand : DrCommand
         )
         {
             invocation.Note("warning: dr-service is not running on this machine, so it takes no backups");
-            invocation.Note("hint: see `journalctl -u dr-service`, then run `systemctl start dr-service`");
+            invocation.Note("hint: unless it was stopped on purpose, see `journalctl -u dr-service`, and start it");
         }
     }
 
