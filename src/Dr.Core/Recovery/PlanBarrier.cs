@@ -64,7 +64,7 @@ public sealed record PlanBarrier(string Name, string? Host = null)
     /// <summary>All work is done, and the hosts can be released.</summary>
     public static PlanBarrier Finished { get; } = new("finished");
 
-    /// <summary>The workloads of a rollback are ready, or the wait for them is over.</summary>
+    /// <summary>The workloads are ready, or the wait for them is over.</summary>
     public static PlanBarrier WorkloadsAwaited { get; } = new("workloads awaited");
 
     /// <summary>No step uses the ports of that host's services any more.</summary>

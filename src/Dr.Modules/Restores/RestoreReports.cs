@@ -28,7 +28,7 @@ public static class RestoreReports
                 }),
             ],
             Seconds = Span(entries),
-            DownSeconds = DownSeconds(steps, entries),
+            DownSeconds = plan.Inventory.Rollback is null ? null : DownSeconds(steps, entries),
             EstimatedSeconds = plan.EstimatedSeconds,
             Findings = [.. entries.SelectMany(entry => entry.Outcome?.Findings ?? []).Union(plan.Notices)],
             OutcomeFindings = [.. evaluated.Distinct()],

@@ -140,7 +140,7 @@ internal sealed class DataPlanner(ApiClient client, RestoreSource source)
                 PlanBarrier.ObjectsWritten,
                 PlanBarrier.Finished
             ),
-            wait.BeforeBarriers(PlanBarrier.WorkloadsAwaited),
+            wait,
             new(
                 ObjectsSteps.Verify,
                 "check that the Secrets still have those values",

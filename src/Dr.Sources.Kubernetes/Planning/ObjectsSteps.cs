@@ -136,7 +136,9 @@ public static class ObjectsSteps
                 : $"wait up to {HumanText.Duration(limit)} for the workloads to become ready",
             [Release],
             ReadOnly
-        ).AfterBarriers(PlanBarrier.Finished);
+        )
+            .AfterBarriers(PlanBarrier.Finished)
+            .BeforeBarriers(PlanBarrier.WorkloadsAwaited);
 
     private static string Words(RehearsalMode mode) =>
         mode switch

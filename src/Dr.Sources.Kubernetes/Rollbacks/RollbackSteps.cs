@@ -40,11 +40,7 @@ internal static class RollbackSteps
                 step,
                 new(Leftovers, "check that no later object is left", [ObjectsSteps.Load], step.Undo),
             ],
-            ObjectsSteps.Wait =>
-            [
-                step.BeforeBarriers(PlanBarrier.WorkloadsAwaited),
-                new(Images, "check the digests of the running images", [step.Id], step.Undo),
-            ],
+            ObjectsSteps.Wait => [step, new(Images, "check the digests of the running images", [step.Id], step.Undo)],
             _ => [step],
         };
 
