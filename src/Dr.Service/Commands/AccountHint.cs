@@ -4,11 +4,11 @@ using Dr.Infrastructure.CommandLine;
 
 namespace Dr.Service.Commands;
 
-/// <summary>If root runs a command of the packaged service and it fails, says that root lacks the service's logins.</summary>
+/// <summary>If root runs a command of the packaged service and it fails, says that root may lack its logins.</summary>
 internal static class AccountHint
 {
     private const string Hint =
-        $"this ran as root, without the service's access to the store and the nodes: put `{InstalledService.Prefix}` before the command";
+        $"this ran as root, which may lack the service's access to the store and the nodes: put `{InstalledService.Prefix}` before the command";
 
     public static DrCommand WithAccountHint(this DrCommand command)
     {
