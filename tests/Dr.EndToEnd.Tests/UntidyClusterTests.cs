@@ -64,6 +64,22 @@ public sealed class UntidyClusterTests(SharedMariaDb databases)
     }
 
     [Fact, Slow]
+    public async Task A_backup_names_the_object_with_a_leak_without_verbose()
+    {
+        await using var server = await ApiServer.StartAsync(cancellationToken: Cancellation);
+        await using var objects = ObjectStage.Create(server, withEtcd: true);
+        await server.ApplyAsync(Untidy, Cancellation);
+        var call = objects.Stage.Service("backup", Stage.Cluster);
+        var plain = new Dictionary<string, string>(call.Environment) { ["DR_VERBOSE"] = "0" };
+
+        var backup = (await (call with { Environment = plain }).RunAsync(Cancellation)).AssertExitCode(0);
+
+        Assert.Contains("look like secrets in configmaps default/billing\n", backup.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("objects/export", backup.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain(Password, backup.Output + backup.Error, StringComparison.Ordinal);
+    }
+
+    [Fact, Slow]
     public async Task A_type_with_a_dead_conversion_webhook_is_named_and_the_git_trees_stay()
     {
         await using var server = await ApiServer.StartAsync(cancellationToken: Cancellation);

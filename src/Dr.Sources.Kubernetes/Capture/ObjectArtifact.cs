@@ -1,6 +1,7 @@
 using Dr.Capture;
 using Dr.Errors;
 using Dr.Infrastructure.FileSystem;
+using Dr.Infrastructure.Wording;
 using Dr.Pipelines;
 using Dr.Runs;
 using Dr.Sources.Kubernetes.Archive;
@@ -27,6 +28,8 @@ internal sealed class ObjectArtifact(
 
     // Without a buffer, each header and short file would become its own compression block.
     private const int Buffer = 256 << 10;
+
+    private readonly SortedSet<string> _objectsWithLeaks = new(StringComparer.Ordinal);
 
     public ArtifactName Name => ObjectsFacts.Archive;
 
@@ -69,6 +72,7 @@ internal sealed class ObjectArtifact(
         }
 
         RefuseLeaks();
+        NameObjectsWithLeaks();
         await writer.EndAsync(cancellationToken);
         await output.FlushAsync(cancellationToken);
         Apart = writer.Tree.Apart.Count;
@@ -80,6 +84,7 @@ internal sealed class ObjectArtifact(
         Tally.Add(export);
         foreach (var leak in export.Leaks.Select(leak => leak.ToFinding()))
         {
+            _objectsWithLeaks.Add(leak.Subject);
             progress.Report(new RunEvent(Step, RunEventKind.Progressed, $"{leak.Subject}: {leak.Message}"));
         }
 
@@ -91,6 +96,16 @@ internal sealed class ObjectArtifact(
         foreach (var content in export.Spool.InOrder())
         {
             await writer.AddAsync(content, cancellationToken);
+        }
+    }
+
+    // The findings name no objects, and only --verbose shows the notes of a running step.
+    private void NameObjectsWithLeaks()
+    {
+        if (_objectsWithLeaks.Count > 0)
+        {
+            var text = $"found values that look like secrets in {HumanText.Some(_objectsWithLeaks)}";
+            progress.Report(new RunEvent($"{ObjectsFacts.SourceName}/leaks", RunEventKind.Progressed, text));
         }
     }
 
