@@ -39,7 +39,7 @@ public sealed class RollbackDatabaseTests(SharedApiServer servers) : RollbackSit
         Assert.Equal("9", await server.RunAsync(Count));
         var status = await Fixture.RunAsync(3, $"dr-restore status -n {Fixture.Space} --all");
         Assert.Matches($@"Rollbacks[^:]*:\d\d:\S+\s+rollback {App.Run} ", status.Out);
-        Assert.Matches(@"restore time +\d+ s .*last rollback", status.Out);
+        Assert.Matches(@"restore time +\d+ (s|min) .*last rollback", status.Out);
         Assert.DoesNotContain("the state before a rollback", status.Out, StringComparison.Ordinal);
 
         await server.KillAsync();
