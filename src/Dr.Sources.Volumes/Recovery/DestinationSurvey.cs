@@ -14,6 +14,9 @@ namespace Dr.Sources.Volumes.Recovery;
 /// <summary>Compares the volumes of a running cluster with the files that they are to get. Changes nothing.</summary>
 internal sealed class DestinationSurvey(VolumeTools tools, RestoreSource.FromPoint source, RestorePlan plan)
 {
+    // Each volume takes about ten requests to the store, one after another.
+    private const int VolumesAtOnce = 4;
+
     /// <exception cref="DrException">The files do not fit on one of the disks.</exception>
     public static void RequireSpace(RestorePlan plan, IEnumerable<VolumeDestination> volumes)
     {
@@ -62,33 +65,32 @@ internal sealed class DestinationSurvey(VolumeTools tools, RestoreSource.FromPoi
         var nodes = new TargetNodes(tools, plan.Inventory, cluster, cancellationToken);
         var cache = Directory.CreateTempSubdirectory("dr-restic-");
         var readers = new SnapshotReaders(tools, source, cache.FullName);
+        var targets = volumes.Targets.Where(target => !volumes.KeepsExisting(target));
+        var fills = volumes.Fills.Where(fill => fill is { Mode: FillMode.ExistingClaim, Replaces: true });
         try
         {
-            var found = new List<VolumeDestination>();
-            foreach (var target in volumes.Targets.Where(target => !volumes.KeepsExisting(target)))
-            {
-                found.Add(await SurveyAsync(hosts[target.Host], target, isKubeletMount: false));
-            }
-
-            foreach (var fill in volumes.Fills.Where(fill => fill is { Mode: FillMode.ExistingClaim, Replaces: true }))
-            {
-                found.Add(
-                    await nodes.FindMountAsync(fill.Claim) is var (host, path)
-                        ? await SurveyAsync(
-                            host,
-                            new(fill.Snapshot, fill.Snapshot.Volume, path, host.Name, host.Name) { Claim = fill.Claim },
-                            isKubeletMount: true
-                        )
-                        : new(fill.Snapshot, fill.Claim, null)
-                );
-            }
-
-            return found;
+            return
+            [
+                .. await EachAsync([.. targets], SurveyTargetAsync, cancellationToken),
+                .. await EachAsync([.. fills], SurveyFillAsync, cancellationToken),
+            ];
         }
         finally
         {
             cache.Delete(recursive: true);
         }
+
+        Task<VolumeDestination> SurveyTargetAsync(VolumeTarget target) =>
+            SurveyAsync(hosts[target.Host], target, isKubeletMount: false);
+
+        async Task<VolumeDestination> SurveyFillAsync(VolumeFill fill) =>
+            await nodes.FindMountAsync(fill.Claim) is var (host, path)
+                ? await SurveyAsync(
+                    host,
+                    new(fill.Snapshot, fill.Snapshot.Volume, path, host.Name, host.Name) { Claim = fill.Claim },
+                    isKubeletMount: true
+                )
+                : new(fill.Snapshot, fill.Claim, null);
 
         async Task<VolumeDestination> SurveyAsync(IHost host, VolumeTarget target, bool isKubeletMount)
         {
@@ -104,5 +106,22 @@ internal sealed class DestinationSurvey(VolumeTools tools, RestoreSource.FromPoi
             };
             return new(target.Snapshot, files.Claim, volume);
         }
+    }
+
+    /// <returns>The results in the order of the volumes.</returns>
+    private static async Task<VolumeDestination[]> EachAsync<T>(
+        List<T> volumes,
+        Func<T, Task<VolumeDestination>> survey,
+        CancellationToken cancellationToken
+    )
+    {
+        var found = new VolumeDestination[volumes.Count];
+        await Parallel.ForAsync(
+            0,
+            volumes.Count,
+            new ParallelOptions { MaxDegreeOfParallelism = VolumesAtOnce, CancellationToken = cancellationToken },
+            async (index, _) => found[index] = await survey(volumes[index])
+        );
+        return found;
     }
 }
