@@ -11,7 +11,7 @@
 #        bench/run.sh continuous [--quick] [--rounds N] [--parts replay,week]        root: week mounts a tmpfs
 #   --quick  64 MiB, or 2,000 objects, and two rounds: checks that the benchmark works, but gives no useful timings
 #   --parts  only these parts
-# Takes about half an hour at full size and needs 12 GiB of disk. Nothing else should run meanwhile.
+# Takes half an hour or more at full size and needs 12 GiB of disk. Nothing else should run meanwhile.
 
 # shellcheck source=eng/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../eng/lib.sh"
