@@ -31,6 +31,7 @@ public sealed class KubeadmRepairTests : IAsyncDisposable
     // The worker is not on the command line. It is running, so it must stay.
     private async Task RollBackAsync()
     {
+        var dnsPods = await DnsPodsAsync();
         await _site.KubectlAsync("delete", "deployment,service", "web");
         await _site.KubectlAsync("create", "configmap", "later");
         (
@@ -55,8 +56,15 @@ public sealed class KubeadmRepairTests : IAsyncDisposable
         );
         Assert.Equal("", await _site.KubectlAsync("get", "configmap", "later", "--ignore-not-found"));
         Assert.Equal("node1 node2 node3 node6", await _site.NodesAsync());
+        // A DNS pod that kept running would not know the Service yet.
+        Assert.Equal(dnsPods.Length, (await DnsPodsAsync()).Except(dnsPods).Count());
         await _site.AssertWorkloadAnswersAsync();
     }
+
+    private async Task<string[]> DnsPodsAsync() =>
+        (await _site.KubectlAsync("-n", "kube-system", "get", "pods", "-l", "k8s-app=kube-dns", "-o", "name")).Split(
+            '\n'
+        );
 
     private async Task RestoreVolumeAsync()
     {

@@ -11,7 +11,7 @@ using Dr.Recovery.Running;
 
 namespace Dr.LiveCluster.Rebuild;
 
-/// <summary>Deletes the nodes that were lost, and their pods, so that controllers create the pods elsewhere.</summary>
+/// <summary>Deletes the nodes that were lost, their pods and the stale DNS pods, so that controllers create the pods elsewhere.</summary>
 public sealed class RemoveNodesAction(string name, IRebuiltCluster cluster) : IStepAction
 {
     private const string KubeletScript = """timeout 5 bash -c ': </dev/tcp/$0/10250' "$1" """;
@@ -61,6 +61,8 @@ public sealed class RemoveNodesAction(string name, IRebuiltCluster cluster) : IS
         var running = silent.Where((_, index) => isRunning[index]).ToList();
         var lost = silent.Except(running).ToList();
         var removed = await RemoveAsync(api, context, lost, cancellationToken);
+        // why here: the scheduler must not put the new pods on a lost node
+        await StaleDnsPods.DeleteAsync(api, context.Plan, cluster.Expect(context), cancellationToken);
         var survivors = workers.Except(lost).Select(node => node.Name).ToList();
         return StepOutcome.With(
             string.Join(
