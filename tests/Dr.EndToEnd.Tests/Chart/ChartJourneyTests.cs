@@ -171,6 +171,8 @@ public sealed class ChartJourneyTests : IAsyncDisposable
         Assert.Contains("already has points of production", refusal, StringComparison.Ordinal);
 
         var init = await _chart.User.RunAsync("dr-service init --kit rescue-kit.tar --name production");
+        // Only the first point of the new cluster tells Dr where the logs of the old one end.
+        await _chart.AwaitAsync($"{ChartSite.InService} dr-restore status -n gitea --json || true", "--data-only");
         await _chart.User.RunAsync(
             Regex.Match(init, "dr-restore restore namespace/gitea --data-only [^#]*").Value + "--yes"
         );
