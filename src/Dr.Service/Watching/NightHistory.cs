@@ -15,12 +15,22 @@ internal sealed class NightHistory(DrConfiguration configuration, ILogger<NightH
     // A year, to allow comparison with the same season.
     private const int Days = 366;
     private readonly ConcurrentDictionary<ClusterName, IReadOnlyDictionary<DateOnly, NightState>> _nights = new();
+    private readonly Lock _recording = new();
 
     /// <summary>By date; empty if there is no history.</summary>
     public IReadOnlyDictionary<DateOnly, NightState> Of(ClusterName cluster) =>
         _nights.GetOrAdd(cluster, name => Try(name, () => Read(name)) ?? new Dictionary<DateOnly, NightState>());
 
     public void Seen(ClusterProtection protection)
+    {
+        // Two polls of the store can end at the same time.
+        lock (_recording)
+        {
+            Record(protection);
+        }
+    }
+
+    private void Record(ClusterProtection protection)
     {
         var today = Nights.DateOf(protection.At);
         var before = Of(protection.Cluster);
