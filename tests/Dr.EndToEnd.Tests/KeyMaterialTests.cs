@@ -122,7 +122,7 @@ public sealed class KeyMaterialTests
         var backup = (await stage.Stage.Service("backup", Stage.Cluster).RunAsync(Cancellation)).AssertExitCode(0);
         var shown = (await stage.Stage.Restore("show", "latest").RunAsync(Cancellation)).AssertExitCode(0);
 
-        Assert.Matches("the root key +kept elsewhere, last proven on 2026-10-01", backup.Output);
+        Assert.Matches("left out +the root key: kept elsewhere, last proven on 2026-10-01", backup.Output);
         Assert.Matches("the root key +kept elsewhere, last proven on 2026-10-01", shown.Output);
         Assert.DoesNotContain(KeyStage.Safe, backup.Output + backup.Error + shown.Output, StringComparison.Ordinal);
         var contents = Assert.Single(
