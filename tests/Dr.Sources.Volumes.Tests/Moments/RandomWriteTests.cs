@@ -23,11 +23,10 @@ public sealed class RandomWriteTests(SharedApiServer servers)
     public Task Each_backup_is_a_state_that_the_writer_passed_through() => RunAsync(seed: 1, backups: 2, "true");
 
     // FUSE stands for the file systems on which Dr uses no events.
-    // With cached attributes, the writer itself would read an outdated size through the other name of a hard link.
     [Theory, Slow]
     [InlineData(2, "true")]
     [InlineData(3, $"{CoarseDisk}; mkdir disk/{{a,b}}; mount --bind disk/a a; mount --bind disk/b b")]
-    [InlineData(4, $"{CoarseDisk}; mkdir disk/b; rm b/random; bindfs -o attr_timeout=0 disk/b b")]
+    [InlineData(4, $"{CoarseDisk}; mkdir disk/b; rm b/random; bindfs disk/b b")]
     [InlineData(5, "mount -t tmpfs tmpfs a")]
     [InlineData(6, $"mount -t tmpfs tmpfs a; mkdir a/{RandomWriter.Idle}; {MoreThanWatches}")]
     public Task That_holds_on_each_kind_of_file_system(int seed, string setUp) => RunAsync(seed, backups: 6, setUp);
